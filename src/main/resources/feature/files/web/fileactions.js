@@ -148,7 +148,7 @@ async function restoreVersion({ path, version, type, size, modified }) {
 
 /** @param {string} path of a file or a folder */
 export async function showVersions(path) {
-  const { items, silent = [] } = await get(url("/files/versions", { path }), ...EXPECTED);
+  const { items, silent = [], versionsPaused } = await get(url("/files/versions", { path }), ...EXPECTED);
   const item = (/** @type {{ version: string, savedAt: string, modified: string, type: string, size: number }} */ { version, savedAt, modified, type, size }, /** @type {number} */ index) => {
     // An older snapshot has the time at which the next one replaced it, so the first two times are equal.
     const text = type === "folder" ? t(index === 0 ? "files.version-latest" : "files.version-before", { time: savedTime(savedAt) }) : `${savedTime(modified)} · ${bytes(size)}`;
@@ -165,6 +165,7 @@ export async function showVersions(path) {
   const box = dialog(
     t("files.versions-title", { name: labelOf({ path }) }),
     items[0]?.type === "file" && h("p.soft", {}, t("files.restore-text")),
+    versionsPaused && h("p", {}, t("files.versions-paused")),
     silent.length > 0 && h("p", {}, t("files.versions-silent", { nodes: silent.join(", ") })),
     items.length > 0 ? h("ul.versions", {}, items.map(item)) : silent.length === 0 && h("p", {}, t("files.versions-none")),
     h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.close"))),

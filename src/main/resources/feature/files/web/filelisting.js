@@ -6,7 +6,7 @@ import { decimal, t } from "./words.js";
 /** @typedef {import("./filepaths.js").Entry} Entry */
 /** @typedef {import("./filepaths.js").Place & { version?: string, largest?: boolean, deleted?: boolean }} View */
 /** @typedef {Entry & import("./filepaths.js").Place & { version?: string, savedAt?: string, change?: string }} Row */
-/** @typedef {{ rows: Row[], notes: string[] }} Listing the notes say why rows may be missing */
+/** @typedef {{ rows: Row[], notes: string[] }} Listing the notes are warnings about the rows */
 
 const PAGE_ENTRIES = 10_000;
 const MAX_ENTRIES = 100_000;
@@ -19,11 +19,12 @@ const MAX_ENTRIES = 100_000;
 export async function loadListing(view, isWanted) {
   const { path, folder, version } = view;
   if (view.deleted) return loadDeleted(path);
-  /** @type {{ items: Entry[], next?: string }} */
-  const { items, next } = await (view.largest ? get(url("/files/largest", { path }), ...EXPECTED) : loadFolder(view, isWanted));
+  /** @type {{ items: Entry[], next?: string, versionsPaused?: boolean }} */
+  const { items, next, versionsPaused } = await (view.largest ? get(url("/files/largest", { path }), ...EXPECTED) : loadFolder(view, isWanted));
   const current = version ? await loadCurrent(path, isWanted) : undefined;
   const rows = items.map((entry) => ({ ...entry, path: join(path, entry.name), folder, version, change: current && changeOf(entry, current.get(entry.name)) }));
-  return { rows, notes: next ? [t("files.truncated", { count: decimal(items.length) })] : [] };
+  const notes = [versionsPaused && t("files.versions-paused"), next && t("files.truncated", { count: decimal(items.length) })];
+  return { rows, notes: notes.filter(Boolean) };
 }
 
 /**
@@ -34,12 +35,14 @@ async function loadFolder({ path, folder, version }, isWanted) {
   /** @type {Entry[]} */
   const items = [];
   let next = "";
+  let versionsPaused;
   do {
     const page = await get(url("/files", { path, folder, version, after: next, limit: String(PAGE_ENTRIES) }), ...EXPECTED);
     items.push(...page.items);
     next = page.next;
+    versionsPaused = page.versionsPaused;
   } while (next && items.length < MAX_ENTRIES && isWanted());
-  return { items, next };
+  return { items, next, versionsPaused };
 }
 
 /**
@@ -68,8 +71,8 @@ function changeOf(earlier, current) {
 
 /** @param {string} path */
 async function loadDeleted(path) {
-  /** @type {{ items: Row[], complete: boolean, silent: string[] }} */
-  const { items, complete, silent } = await get(url("/files/deleted", { path }), ...EXPECTED);
-  const notes = [!complete && t("files.deleted-partial"), silent.length > 0 && t("files.versions-silent", { nodes: silent.join(", ") })];
+  /** @type {{ items: Row[], complete: boolean, silent: string[], versionsPaused?: boolean }} */
+  const { items, complete, silent, versionsPaused } = await get(url("/files/deleted", { path }), ...EXPECTED);
+  const notes = [versionsPaused && t("files.versions-paused"), !complete && t("files.deleted-partial"), silent.length > 0 && t("files.versions-silent", { nodes: silent.join(", ") })];
   return { rows: items.map((item) => ({ ...item, name: item.path.slice(path ? path.length + 1 : 0) })), notes: notes.filter(Boolean) };
 }

@@ -37,6 +37,7 @@ import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.homes.api.HomeMover;
 import org.carrel.feature.homes.api.LastHomeNodes;
 import org.carrel.feature.homes.api.ReplicaLocator;
+import org.carrel.feature.homes.api.SnapshotStatus;
 import org.carrel.feature.homes.api.StoredHomes;
 import org.carrel.feature.homes.cli.HomeCommand;
 import org.carrel.feature.homes.legacy.LegacyHomes;
@@ -182,6 +183,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
                     homes, launcher.copies(), launcher.replicas(), limits.get(), reserve, cluster.views, node.time);
             LocalSnapshots snapshots = closer.add(new LocalSnapshots(parts, replicas, directory));
             node.extensions.provide(AlertSource.class, snapshots);
+            node.extensions.provide(SnapshotStatus.class, snapshots);
             snapshots.start();
         }
         homes.setStarting(false);

@@ -299,9 +299,14 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                         () -> Audience.only(Set.of(), Set.of("trusted")),
                         audited::add)
                 .routes());
-        routes.addAll(
-                new FileResources(new FakeAccountFiles(), GroupFolders.NONE, WriteLimits.NONE, _ -> true, audited::add)
-                        .routes());
+        routes.addAll(new FileResources(
+                        new FakeAccountFiles(),
+                        GroupFolders.NONE,
+                        WriteLimits.NONE,
+                        _ -> false,
+                        _ -> true,
+                        audited::add)
+                .routes());
         routes.addAll(diskQuotas.routes(audited::add));
         routes.addAll(certificates.routes());
         SecretStore secrets = new SecretStore(

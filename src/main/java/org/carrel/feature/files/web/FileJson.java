@@ -22,17 +22,17 @@ final class FileJson {
 
     /// @param next the value of `after` for the next page; null on the last page
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    record FolderPage(List<FileInfo> items, @Nullable String next) {}
+    record FolderPage(List<FileInfo> items, @Nullable String next, boolean versionsPaused) {}
 
     /// @param limitBytes null if the user has no quota
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record FileUsage(long usedBytes, @Nullable Long limitBytes) {}
 
     /// @param silent the nodes that did not respond, which may have further versions
-    record FileVersions(List<FileVersion> items, List<String> silent) {
-        static FileVersions of(AccountFiles.Versions versions) {
+    record FileVersions(List<FileVersion> items, List<String> silent, boolean versionsPaused) {
+        static FileVersions of(AccountFiles.Versions versions, boolean versionsPaused) {
             return new FileVersions(
-                    versions.items().stream().map(FileVersion::of).toList(), versions.silent());
+                    versions.items().stream().map(FileVersion::of).toList(), versions.silent(), versionsPaused);
         }
     }
 
@@ -51,10 +51,13 @@ final class FileJson {
     record MemberFolder(String name, boolean writable) {}
 
     /// @param complete false if some folders were not searched
-    record DeletedFiles(List<DeletedFile> items, boolean complete, List<String> silent) {
-        static DeletedFiles of(FileManager.Deleted deleted) {
+    record DeletedFiles(List<DeletedFile> items, boolean complete, List<String> silent, boolean versionsPaused) {
+        static DeletedFiles of(FileManager.Deleted deleted, boolean versionsPaused) {
             return new DeletedFiles(
-                    deleted.items().stream().map(DeletedFile::of).toList(), deleted.isComplete(), deleted.silent());
+                    deleted.items().stream().map(DeletedFile::of).toList(),
+                    deleted.isComplete(),
+                    deleted.silent(),
+                    versionsPaused);
         }
     }
 

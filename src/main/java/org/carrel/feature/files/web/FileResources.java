@@ -30,6 +30,7 @@ import org.carrel.feature.files.web.FileJson.FileUsage;
 import org.carrel.feature.files.web.FileJson.FileVersions;
 import org.carrel.feature.files.web.FileJson.FolderPage;
 import org.carrel.feature.files.web.FileJson.MemberFolder;
+import org.carrel.feature.homes.api.SnapshotStatus;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ApiRefusal;
 import org.carrel.web.rest.Route;
@@ -40,7 +41,12 @@ import org.carrel.web.rest.Route.Shape;
 /// home and group folders. Paths are query parameters, because proxies normalize the path of a URL.
 /// @param mayAdd whether a user may add files
 public record FileResources(
-        FileManager manager, GroupFolders folders, WriteLimits limits, Predicate<Principal> mayAdd, Audit audit) {
+        FileManager manager,
+        GroupFolders folders,
+        WriteLimits limits,
+        SnapshotStatus snapshots,
+        Predicate<Principal> mayAdd,
+        Audit audit) {
     public static final String FILES = "/api/v1/files";
     private static final long MAX_UPLOAD_BYTES = 100L << 30;
     private static final int MAX_AUDITED_PATH_CHARS = 200;
@@ -175,7 +181,13 @@ public record FileResources(
                 200,
                 new FolderPage(
                         page.entries().stream().map(FileInfo::of).toList(),
-                        page.next().orElse(null)));
+                        page.next().orElse(null),
+                        versionsPaused(call)));
+    }
+
+    private boolean versionsPaused(FileCall call) {
+        return call.place().folder().isEmpty()
+                && snapshots.isPaused(call.api().caller().user());
     }
 
     private Answer download(FileCall call) throws IOException, InterruptedException {
@@ -209,12 +221,14 @@ public record FileResources(
 
     private Answer versions(FileCall call) throws IOException, InterruptedException {
         Place place = call.place();
-        return ApiCall.json(200, FileVersions.of(manager.filesAt(place).versions(call.account(), place.path())));
+        return ApiCall.json(
+                200,
+                FileVersions.of(manager.filesAt(place).versions(call.account(), place.path()), versionsPaused(call)));
     }
 
     private Answer deleted(FileCall call) throws IOException, InterruptedException {
         Place place = call.place();
-        return ApiCall.json(200, DeletedFiles.of(manager.deleted(call.account(), place.path())));
+        return ApiCall.json(200, DeletedFiles.of(manager.deleted(call.account(), place.path()), versionsPaused(call)));
     }
 
     private Answer upload(FileCall call) throws IOException, InterruptedException {

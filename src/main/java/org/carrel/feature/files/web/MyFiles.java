@@ -11,6 +11,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.files.service.FileManager;
+import org.carrel.feature.homes.api.SnapshotStatus;
 import org.carrel.server.NodeContext;
 import org.carrel.server.WebServices;
 import org.carrel.web.page.PageResponses;
@@ -24,7 +25,8 @@ public final class MyFiles {
     public static void start(NodeContext node, WebServices web, FileManager files, GroupFolders folders) {
         Predicate<Principal> mayAdd = who -> AccessPolicy.mayAddFiles(who, appsWithHomes(node));
         WriteLimits limits = node.extensions.find(WriteLimits.class).orElse(WriteLimits.NONE);
-        web.addRoutes(new FileResources(files, folders, limits, mayAdd, node.audit).routes());
+        SnapshotStatus snapshots = node.extensions.find(SnapshotStatus.class).orElse(SnapshotStatus.NONE);
+        web.addRoutes(new FileResources(files, folders, limits, snapshots, mayAdd, node.audit).routes());
         web.addPages(pages(web.responses));
         web.addTab(Tab.main("files", 20).onlyFor(mayAdd));
     }

@@ -22,6 +22,7 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.SnapshotStatus;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The copy's label has no lineage, so the copy never counts as newer than the home. No thread runs until a home is
 /// used.
-public final class LocalSnapshots implements AlertSource, AutoCloseable {
+public final class LocalSnapshots implements AlertSource, SnapshotStatus, AutoCloseable {
     private static final AlertType FAILED = AlertType.warning(
             "files.snapshot-failed",
             "could not save earlier versions of the files of {users} on {node}: {cause}",
@@ -57,6 +58,7 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
 
     private final Parts parts;
     private final StoredReplicas stored;
+    private final PendingSnapshots pending;
     private final Loop rounds;
     private final HomeProblems failures = new HomeProblems();
 
@@ -75,11 +77,14 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
                         parts.files(),
                         new ReplicaList(directory.resolve("replicas")),
                         parts.time()));
+        this.pending = new PendingSnapshots(directory.resolve("pending-snapshots"));
         this.rounds = Loop.every("local-snapshots", Replicator.interval(parts.limits()), this::runRound)
                 .onPlatformThread();
     }
 
     public void start() {
+        resume();
+        if (!due.isEmpty()) rounds.start();
         parts.homes().onUse(user -> {
             if (!user.hasPersistentHome() || !isNeeded()) return;
             schedule(user);
@@ -87,8 +92,32 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
         });
     }
 
-    void schedule(Owner user) {
-        due.putIfAbsent(user, parts.time().instant().plus(parts.limits().interval()));
+    /// Schedules the snapshots that were pending at the last shutdown. If the disk is full, the alert returns at once.
+    void resume() {
+        for (Owner user : pending.read()) {
+            schedule(user);
+            if (isNeeded()) parts.reserve().problem(0).ifPresent(cause -> recordFailure(user, cause));
+        }
+    }
+
+    synchronized void schedule(Owner user) {
+        if (due.putIfAbsent(user, parts.time().instant().plus(parts.limits().interval())) == null) pending.add(user);
+    }
+
+    private synchronized void recordSuccess(Owner user) {
+        failures.remove(user);
+        if (!due.containsKey(user)) pending.remove(user);
+    }
+
+    private void recordFailure(Owner user, String cause) {
+        failures.put(user, HomeProblems.Problem.of(FAILED, "node", parts.homes().me(), "cause", cause));
+    }
+
+    @Override
+    public boolean isPaused(Owner user) {
+        return parts.homes().registry().isHere(user)
+                && isNeeded()
+                && (failures.has(user) || parts.reserve().problem(0).isPresent());
     }
 
     private boolean isNeeded() {
@@ -111,13 +140,11 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
                 due.remove(user);
                 if (parts.homes().inUse(parts.views().current()).contains(user)) schedule(user);
                 if (isNeeded()) copy(user);
-                failures.remove(user);
+                recordSuccess(user);
             } catch (IOException failed) {
                 due.put(user, now.plus(parts.limits().interval().multipliedBy(RETRY_INTERVALS)));
                 log.warn("could not take a snapshot of a home directory user={} cause={}", user, failed.toString());
-                failures.put(
-                        user,
-                        HomeProblems.Problem.of(FAILED, "node", parts.homes().me(), "cause", failed.getMessage()));
+                recordFailure(user, String.valueOf(failed.getMessage()));
             } finally {
                 stored.unlock(user);
             }

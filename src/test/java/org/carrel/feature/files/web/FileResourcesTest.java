@@ -45,6 +45,7 @@ class FileResourcesTest {
         }
     };
     private boolean mayAdd = true;
+    private boolean isPaused;
 
     @BeforeAll
     static void open() throws Exception {
@@ -57,7 +58,8 @@ class FileResourcesTest {
     }
 
     private Answer send(TestRequest request) throws Exception {
-        var resources = new FileResources(homes.manager(), folders, WriteLimits.NONE, _ -> mayAdd, audited::add);
+        var resources =
+                new FileResources(homes.manager(), folders, WriteLimits.NONE, _ -> isPaused, _ -> mayAdd, audited::add);
         return new RestApi(resources.routes(), rest, UserStatuses.NONE, new Reauthenticator(rest, rest, rest), "test")
                 .answer(request.with(ApiProtocol.CSRF_HEADER, rest.tokenFor(request)));
     }
@@ -72,6 +74,18 @@ class FileResourcesTest {
 
     private int post(String target) throws Exception {
         return status(request("POST", target));
+    }
+
+    @Test
+    void listings_say_whether_versions_are_paused() throws Exception {
+        Files.createDirectory(homes.home("ada").resolve("paused"));
+        for (boolean expected : List.of(false, true)) {
+            isPaused = expected;
+            for (String route : List.of("", "/versions", "/deleted")) {
+                JsonNode body = RestApiFixture.body((Answer.Whole) send(request("GET", route + "?path=paused")));
+                assertThat(body.required("versionsPaused").asBoolean()).isEqualTo(expected);
+            }
+        }
     }
 
     @Test

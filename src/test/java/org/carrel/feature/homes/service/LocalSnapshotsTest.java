@@ -28,6 +28,17 @@ class LocalSnapshotsTest {
         cluster = new HomeClusterFixture(root);
         node = cluster.node(1);
         node.board.publish(new View(1, Map.of(), Map.of(), List.of(), Map.of()));
+        createSnapshots();
+        node.homes.onUse(snapshots::schedule);
+    }
+
+    private void restart() {
+        snapshots.close();
+        createSnapshots();
+        snapshots.resume();
+    }
+
+    private void createSnapshots() {
         DiskReserve reserve = new DiskReserve(20, () -> node.freeSpace.freePercent());
         snapshots = new LocalSnapshots(
                 new LocalSnapshots.Parts(
@@ -40,13 +51,29 @@ class LocalSnapshotsTest {
                         cluster.clock),
                 Optional.of(node.replicas),
                 node.disk);
-        node.homes.onUse(snapshots::schedule);
     }
 
     @AfterEach
     void close() throws IOException {
         snapshots.close();
         cluster.close();
+    }
+
+    @Test
+    void a_pending_snapshot_and_its_alert_survive_a_restart() throws Exception {
+        node.writeInSession("note", "first");
+        node.freeSpace = () -> 10;
+        assertThat(snapshots.isPaused(ADA)).isTrue();
+        round();
+        restart();
+        assertThat(snapshots.activeAlerts()).hasSize(1);
+        node.freeSpace = () -> 50;
+        round();
+        assertThat(savedTexts()).containsExactly("first");
+        assertThat(snapshots.isPaused(ADA)).isFalse();
+        node.freeSpace = () -> 10;
+        restart();
+        assertThat(snapshots.activeAlerts()).isEmpty();
     }
 
     @Test
