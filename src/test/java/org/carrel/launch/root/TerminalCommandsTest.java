@@ -37,7 +37,7 @@ class TerminalCommandsTest {
             sleep 600                             | bash sleep | true
             sleep 600 &                           | bash sleep | true
             while true; do sleep 600; done        | bash sleep | true
-            nohup sleep 600 & disown; exit        | sleep      | true
+            nohup sleep 600 & p=$!; until grep -qx sleep /proc/$p/comm; do :; done; disown; exit | sleep      | true
             setsid dash -c "sleep 600 &"          | bash sleep | false
             """)
     void only_a_running_command_counts(String typed, String programs, boolean counts) throws Exception {
