@@ -35,7 +35,7 @@ install)
         case $package in
         --no-install-recommends) ;;
         -*) fail "Command line option $package is not understood" ;;
-        r-base-core | r-cran-shiny) [ -e lists ] || fail "Unable to locate package $package" ;;
+        r-base-core | r-cran-shiny | r-cran-plumber) [ -e lists ] || fail "Unable to locate package $package" ;;
         *) fail "Unable to locate package $package" ;;
         esac
     done

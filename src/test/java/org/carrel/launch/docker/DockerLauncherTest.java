@@ -431,14 +431,14 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
     }
 
     @Test
-    void a_scan_finds_an_interrupted_start_and_reports_it_as_exited() throws Exception {
+    void a_scan_finds_an_interrupted_start_and_reports_no_exit_status() throws Exception {
         LaunchSpec spec = shell("sleep 60");
         ContainerSpec contained = contained(spec.id());
         String made = "/containers/create?name=" + ContainerSpec.name(spec.id());
         assertThat(sendToEngine("POST", made, contained.json().toString())).startsWith("201");
         assertThat(launcher.scan()).extracting(Launcher.Found::id).containsExactly(spec.id());
         Handle handle = launcher.scan().getFirst().handle();
-        assertThat(launcher.status(handle)).isInstanceOf(WorkloadStatus.Exited.class);
+        assertThat(launcher.status(handle)).isInstanceOf(WorkloadStatus.Vanished.class);
         launcher.clean(spec.id(), handle);
         assertThat(launcher.scan()).isEmpty();
     }

@@ -37,7 +37,8 @@ class RInstallerTest {
                 .containsExactly(
                         "-q -y -o DPkg::Lock::Timeout=300 update",
                         "-q -y -o DPkg::Lock::Timeout=300 update",
-                        "-q -y -o DPkg::Lock::Timeout=300 install --no-install-recommends r-base-core r-cran-shiny");
+                        "-q -y -o DPkg::Lock::Timeout=300 install --no-install-recommends r-base-core r-cran-shiny"
+                                + " r-cran-plumber");
     }
 
     @Test
