@@ -94,6 +94,8 @@ class ForgottenPasswordTest {
             older.send("POST", "/api/v1/report-address", token, address);
             upgraded.upgrade();
             cluster.awaitUp();
+            // A reset needs every gateway, and a member is up before it can be called.
+            newer.await("/api/v1/history", token, "\"silent\":[]");
 
             assertThat(newer.send("POST", "/api/v1/me/email/confirmation", token, Json.text(Map.of("code", lastCode())))
                             .body())

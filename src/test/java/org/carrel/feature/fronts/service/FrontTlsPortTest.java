@@ -197,6 +197,7 @@ class FrontTlsPortTest {
     /// RSclient logs in this way, because it never sends a password in plain text.
     @Test
     void accepts_a_login_encrypted_with_the_requested_rsa_key() throws Exception {
+        long served = fixture.bench.counts().served();
         String token = fixture.token(RserveFrontFixture.ADA, Scope.USE);
         try (Socket socket = connect(Optional.empty())) {
             socket.getInputStream().readNBytes(32);
@@ -223,6 +224,8 @@ class FrontTlsPortTest {
             socket.getOutputStream().write(command(7, parameter));
             answer = ByteBuffer.wrap(socket.getInputStream().readNBytes(16)).order(ByteOrder.LITTLE_ENDIAN);
             assertThat(answer.getInt()).isEqualTo(RawRserveClient.OK);
+            // The front connects to R after its reply, which would change the count during the next test.
+            Await.until("it reaches R", () -> fixture.bench.counts().served() > served);
         }
     }
 
