@@ -179,7 +179,12 @@ public final class ClusterFileManager implements FileManager {
         try (Closeable _ = acquire(searches, account)) {
             // An unavailable home must be an error, not an empty list.
             homes.describe(account, HomePath.ROOT, FileSource.HOME);
-            return DeletedSearch.run(homes.router(), account, folder);
+            var before = homes.versions(account, HomePath.ROOT);
+            Deleted found = DeletedSearch.run(homes.router(), account, folder);
+            // A new snapshot renames the replica during the search, which then misses a file's last version.
+            return homes.versions(account, HomePath.ROOT).equals(before)
+                    ? found
+                    : DeletedSearch.run(homes.router(), account, folder);
         }
     }
 
