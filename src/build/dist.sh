@@ -10,9 +10,10 @@ run_dist() {
     '') dist ;;
     --image) dist_image ;;
     -h | --help) echo 'usage: ./carrel dist [--image]
-  Build a release in target/. The archive carrel-VERSION.tar.gz runs on any Linux machine with a JDK 25 (amd64, arm64).
+  Build a release in target/. The archive carrel-VERSION.tar.gz runs on any Linux machine with Java 25 (amd64, arm64).
   The .deb package, and the .rpm if rpmbuild is installed, include a Java runtime for the architecture of this machine.
   So does the container image for the Helm chart, which is built on Debian and Ubuntu.
+  On amd64, target/arm64 gets a .deb for arm64, which depends on the Java 25 of the system.
   --image            Build only the image, reusing unchanged layers, and print its path
   SOURCE_DATE_EPOCH  Timestamp of the files in the release (default: the time of the last commit)' ;;
     *) die "unknown argument \"$1\"; usage: ./carrel dist [--image]" ;;
@@ -81,5 +82,5 @@ pack_archive() {
     gzip -9 -n <"$TARGET/dist/$name.tar" >"$TARGET/dist/$name.tar.gz"
     mv -f "$TARGET/dist/$name.tar.gz" "$TARGET/$name.tar.gz"
     say "created $TARGET/$name.tar.gz ($(du -k "$TARGET/$name.tar.gz" | cut -f1) KiB, sha256 $(sha256sum <"$TARGET/$name.tar.gz" | cut -d' ' -f1))"
-    say "to try it on any machine with a JDK 25, run: tar -xzf $name.tar.gz && $name/carrel demo"
+    say "to try it on any machine with Java 25, run: tar -xzf $name.tar.gz && $name/carrel demo"
 }

@@ -301,6 +301,14 @@ release_runs() {
     [ -d "$release/demo/samples" ]
     [ ! -e "$release/pom.xml" ] && [ ! -e "$release/src" ] && [ ! -e "$release/target" ]
 }
+release_runs_with_a_jre() {
+    unpacked
+    rm "$box/jvm/stub-25-jdk/bin/javac"
+    expect 'java 25.0.3' "$release/carrel" up
+    expect 'needs a JDK 25' "$home/carrel" up
+    rm -r "$box/jvm/stub-25-jdk"
+    expect 'apt-get install openjdk-25-jre-headless' "$release/carrel" up
+}
 release_prepares() {
     unpacked
     "$release/carrel" build
@@ -439,6 +447,7 @@ it 'skipped tests are named with the reason' test_skips
 it 'a run without any test fails, and shows the errors of the build' test_none_ran
 it 'long scenarios are listed, and run by name with their parameters' test_scenarios
 it 'a release runs without Maven, from its own place' release_runs
+it 'a release runs with a JRE, but a checkout needs a JDK' release_runs_with_a_jre
 it 'in a release, build prepares the quick start' release_prepares
 it 'a release that is not whole says so, and does nothing that needs sources' release_read_only
 it 'the launcher of a release has no code that builds or packs' release_has_no_build_code

@@ -63,10 +63,19 @@ else
     echo 'package: skipped the .rpm tests: rpmbuild is not installed'
 fi
 
-first=$(cat "$box/made/"* | cksum)
+arm64=$box/made/arm64/carrel_0.7_arm64.deb
+equal 'the documented pattern matches one package' "$deb" "$(echo "$box/made/"carrel_*.deb)"
+equal 'the arm64 package depends on a Java runtime' 'arm64 openjdk-25-jre-headless' \
+    "$(dpkg-deb -f "$arm64" Architecture) $(dpkg-deb -f "$arm64" Depends | cut -d' ' -f1)"
+equal 'it has the same files, except for Java' "$(dpkg-deb --fsys-tarfile "$deb" | tar -t | grep -v /carrel/java/)" \
+    "$(dpkg-deb --fsys-tarfile "$arm64" | tar -t)"
+equal 'it watches that runtime for updates' 'interest-noawait /usr/lib/jvm/java-25-openjdk-arm64/lib/modules' \
+    "$(dpkg-deb --info "$arm64" triggers | head -n 1)"
+
+first=$(cat "$box/made/"carrel* "$arm64" | cksum)
 touch "$box/release/docs/guide/install.md"
 make 0.7
-equal 'the same release makes the same packages, byte for byte' "$first" "$(cat "$box/made/"* | cksum)"
+equal 'the same release makes the same packages, byte for byte' "$first" "$(cat "$box/made/"carrel* "$arm64" | cksum)"
 
 make 0.8-SNAPSHOT
 snapshot=$(dpkg-deb -f "$box/made/"*.deb Version)

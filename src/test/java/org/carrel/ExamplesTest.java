@@ -64,6 +64,16 @@ class ExamplesTest {
     }
 
     @Test
+    void prepare_card_leaves_a_package_for_the_first_boot() throws Exception {
+        release = Files.writeString(tempDir.resolve("carrel_0.1.0_arm64.deb"), "package");
+        assertThat(prepareCard(root.toString()).status()).isZero();
+        assertThat(root.resolve("var/cache/carrel.deb")).hasContent("package");
+        assertThat(root.resolve("etc/systemd/system/carrel-first-boot.service"))
+                .content()
+                .contains("apt-get install -y /var/cache/carrel.deb");
+    }
+
+    @Test
     void prepare_card_rejects_invalid_arguments_and_the_running_machine() throws Exception {
         assertThat(prepareCard("/").text()).contains("the running machine");
         assertThat(prepareCard(tempDir.toString()).text()).contains("not a root filesystem");
