@@ -101,6 +101,7 @@ class FailingLoopsTest {
     private static final String NOT_REACHED = """
     rserver-gate, rserver-gate-watch, session-names, starter-accept, starter-sleep, starter-timeout: need the starter
     control, file-events, first-node, heap-trimmer, install-progress: belong to the process, not to a node
+    restart-progress: runs only during a hot restart
     deployment-build, environment-build, home-progress, refresh-disk-use, retire-legacy-files: end with one operation
     inside-control, inside-socket, lease-reports, resume-jobs, schedule: need a running session or a scheduled report
     central-ledger, certificate, session-tokens, users of: need a database, a certificate file or a sign-in provider

@@ -1,7 +1,6 @@
 package org.carrel.gateway.restart;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +13,6 @@ import org.carrel.base.Threads;
 import org.carrel.gateway.restart.HandoverMessage.Ask;
 import org.carrel.gateway.restart.HandoverMessage.Me;
 import org.carrel.gateway.restart.HandoverMessage.Place;
-import org.carrel.gateway.restart.HandoverMessage.Ready;
 import org.carrel.gateway.restart.HandoverMessage.Refused;
 import org.carrel.gateway.restart.HandoverMessage.Who;
 import org.carrel.gateway.restart.PacketSocket.Packet;
@@ -29,8 +27,8 @@ public final class ControlSocket implements AutoCloseable {
     /// The timeout for a client's request. On an overloaded machine, a newly started process can take many seconds
     /// between connecting and sending.
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
-    /// The time that the new process has to become ready during a hot restart. After a timeout, the new process
-    /// must request the hot restart again.
+    /// How long the new process may make no progress while it prepares. It may be waiting for its starter, and no
+    /// client is waiting yet.
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
 
     private static final int[] OUTPUTS = {1, 2};
@@ -125,18 +123,17 @@ public final class ControlSocket implements AutoCloseable {
             return false;
         }
         boolean ready = false;
+        Successor successor;
         try {
             log.info("hot restart requested successor={} version={}", ask.pid(), ask.version());
             if (!sendListeners(client, ask.takesDoor())) return false;
-            awaitReady(client, ask);
+            successor = new Successor(client, ask, () -> isHandoverInProgress.set(false));
+            successor.awaitReady(READY_TIMEOUT);
             ready = true;
-        } catch (InterruptedIOException late) {
-            client.send(HandoverMessage.text(new Refused("timed out waiting for the new process to become ready")));
-            throw late;
         } finally {
             if (!ready) isHandoverInProgress.set(false);
         }
-        successors.accept(new Successor(client, ask, () -> isHandoverInProgress.set(false)));
+        successors.accept(successor);
         return true;
     }
 
@@ -153,18 +150,12 @@ public final class ControlSocket implements AutoCloseable {
             System.arraycopy(OUTPUTS, 0, files, 0, OUTPUTS.length);
             for (int i = 0; i < duplicates.size(); i++)
                 files[OUTPUTS.length + i] = duplicates.get(i).descriptor();
-            client.send(HandoverMessage.text(new Place(identity.pid(), identity.uid(), identity.version())), files);
+            client.send(
+                    HandoverMessage.text(new Place(identity.pid(), identity.uid(), identity.version(), true)), files);
             return true;
         } finally {
             duplicates.forEach(ListeningSocket::close);
         }
-    }
-
-    private static void awaitReady(PacketSocket client, Ask ask) throws IOException {
-        HandoverMessage message =
-                HandoverMessage.parse(client.receive(READY_TIMEOUT).text());
-        if (!(message instanceof Ready))
-            throw new IOException("the new process " + ask.pid() + " sent an unexpected message: " + message);
     }
 
     /// Closes the socket. The socket file is kept, and the next process replaces it.

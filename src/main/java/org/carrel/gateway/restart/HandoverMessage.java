@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// 4. The old process sends its connections as `Kept` and `Relayed`, and then sends `Yours`.
 /// 5. The new process sends `Took`.
 /// 6. The old process sends `Kept`, `Relayed` and `Busy` until it has no connections left.
+///
+/// Between steps 2 and 5, both processes also send `Working`.
 @RequiredFields
 public sealed interface HandoverMessage {
     int PROTOCOL = 1;
@@ -57,14 +59,20 @@ public sealed interface HandoverMessage {
     /// Requests a hot restart.
     /// @param takesDoor whether the new process also takes over the peer port's socket. A Carrel version that omits
     ///     this field opens the peer port itself.
-    record Ask(int protocol, long pid, String version, boolean takesDoor) implements HandoverMessage {}
+    /// @param takesProgress whether the new process understands [Working]
+    record Ask(int protocol, long pid, String version, boolean takesDoor, boolean takesProgress)
+            implements HandoverMessage {}
 
     /// Accepts a hot restart and carries the listening sockets.
     /// @param uid the user that started the old process
-    record Place(long pid, int uid, String version) implements HandoverMessage {}
+    /// @param takesProgress whether the old process understands [Working]
+    record Place(long pid, int uid, String version, boolean takesProgress) implements HandoverMessage {}
 
     /// Rejects a request. The old process can send this message instead of any response, and then keeps running.
     record Refused(String why) implements HandoverMessage {}
+
+    /// Reports that the sender has made progress.
+    record Working() implements HandoverMessage {}
 
     record Ready() implements HandoverMessage {}
 
@@ -184,6 +192,7 @@ public sealed interface HandoverMessage {
                     Ask.class,
                     Place.class,
                     Refused.class,
+                    Working.class,
                     Ready.class,
                     Yours.class,
                     Took.class,

@@ -42,10 +42,14 @@ public final class PacketSocket implements AutoCloseable {
     private static final int SOL_SOCKET = 1;
     private static final int SO_PEERCRED = 17;
     private static final int SCM_RIGHTS = 1;
+    private static final int MSG_DONTWAIT = 0x40;
     private static final int MSG_NOSIGNAL = 0x4000;
     private static final int MSG_CMSG_CLOEXEC = 0x40000000;
     private static final int MSG_TRUNCATED = 0x08 | 0x20;
     private static final short POLLIN = 1;
+    private static final short POLLOUT = 4;
+    private static final int SHUT_RD = 0;
+    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(60);
     private static final int CONTROL_HEAD = 16;
     /// The maximum number of retries for sending a packet. If too many file descriptors are in transit, sending
     /// fails until the receiver has taken some.
@@ -145,16 +149,32 @@ public final class PacketSocket implements AutoCloseable {
 
     /// Returns the user ID of the connected process, as reported by the kernel.
     public int peerUid() throws IOException {
+        return peerCredential(4);
+    }
+
+    /// Returns the connected process, unless it has exited or is invisible in this PID namespace.
+    Optional<ProcessHandle> peerProcess() throws IOException {
+        int pid = peerCredential(0);
+        return pid > 0 ? ProcessHandle.of(pid) : Optional.empty();
+    }
+
+    /// Returns a field of `struct ucred`.
+    private int peerCredential(int offset) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment credentials = arena.allocate(12, 4);
             MemorySegment length = arena.allocateFrom(JAVA_INT, 12);
             SystemCalls.GETSOCKOPT.callOrThrow(descriptor, SOL_SOCKET, SO_PEERCRED, credentials, length);
-            return credentials.get(JAVA_INT, 4);
+            return credentials.get(JAVA_INT, offset);
         }
     }
 
     /// @throws IOException if the other process has disconnected
     public void send(String text, int... files) throws IOException {
+        send(SEND_TIMEOUT, text, files);
+    }
+
+    /// @throws InterruptedIOException if the socket's buffer stays full, because the other process does not read
+    void send(Duration timeout, String text, int... files) throws IOException {
         byte[] bytes = text.getBytes(UTF_8);
         require(
                 bytes.length > 0 && bytes.length <= MAX_PACKET_BYTES,
@@ -170,10 +190,11 @@ public final class PacketSocket implements AutoCloseable {
                 control.set(JAVA_INT, 12, SCM_RIGHTS);
                 MemorySegment.copy(files, 0, control, JAVA_INT, CONTROL_HEAD, files.length);
             }
-            long sent = SystemCalls.SENDMSG.call(descriptor, message, MSG_NOSIGNAL);
+            long sent = SystemCalls.SENDMSG.call(descriptor, message, MSG_NOSIGNAL | MSG_DONTWAIT);
             for (int tries = 0; isTransientError(sent) && tries < MAX_SEND_RETRIES; tries++) {
-                TimeUnit.MILLISECONDS.sleep(5);
-                sent = SystemCalls.SENDMSG.call(descriptor, message, MSG_NOSIGNAL);
+                if (sent == -SystemCalls.EAGAIN) await(POLLOUT, arena, timeout);
+                else TimeUnit.MILLISECONDS.sleep(5);
+                sent = SystemCalls.SENDMSG.call(descriptor, message, MSG_NOSIGNAL | MSG_DONTWAIT);
             }
             if (sent != bytes.length) throw new IOException("could not send a packet: errno " + -sent);
         } catch (InterruptedException stopped) {
@@ -185,7 +206,7 @@ public final class PacketSocket implements AutoCloseable {
     }
 
     private static boolean isTransientError(long result) {
-        return result == -SystemCalls.EINTR || result == -SystemCalls.ETOOMANYREFS;
+        return result == -SystemCalls.EAGAIN || result == -SystemCalls.EINTR || result == -SystemCalls.ETOOMANYREFS;
     }
 
     /// @throws EOFException if the other process has disconnected
@@ -193,15 +214,15 @@ public final class PacketSocket implements AutoCloseable {
     public Packet receive(Duration timeout) throws IOException {
         if (!retain()) throw new EOFException("closed");
         try (Arena arena = Arena.ofConfined()) {
-            awaitPacket(arena, timeout);
+            await(POLLIN, arena, timeout);
             MemorySegment buffer = arena.allocate(MAX_PACKET_BYTES + 1);
             MemorySegment message = message(arena, buffer, MAX_PACKET_FILES);
             long length;
-            do length = SystemCalls.RECVMSG.call(descriptor, message, MSG_CMSG_CLOEXEC);
-            while (length == -SystemCalls.EINTR);
             // ECONNRESET means that the other process disconnected without reading everything that was sent to it.
-            if (length == 0 || length == -SystemCalls.ECONNRESET)
-                throw new EOFException("the other Carrel process closed the connection");
+            // The kernel reports this once, ahead of the last packets of that process.
+            do length = SystemCalls.RECVMSG.call(descriptor, message, MSG_CMSG_CLOEXEC);
+            while (length == -SystemCalls.EINTR || length == -SystemCalls.ECONNRESET);
+            if (length == 0) throw new EOFException("the other Carrel process closed the connection");
             if (length < 0) throw new IOException("could not receive a packet: errno " + -length);
             List<Integer> files = files(message);
             if (length > MAX_PACKET_BYTES || (message.get(JAVA_INT, 48) & MSG_TRUNCATED) != 0) {
@@ -214,10 +235,10 @@ public final class PacketSocket implements AutoCloseable {
         }
     }
 
-    private void awaitPacket(Arena arena, Duration timeout) throws IOException {
+    private void await(short event, Arena arena, Duration timeout) throws IOException {
         MemorySegment pollDescriptor = arena.allocate(8, 4);
         pollDescriptor.set(JAVA_INT, 0, descriptor);
-        pollDescriptor.set(JAVA_SHORT, 4, POLLIN);
+        pollDescriptor.set(JAVA_SHORT, 4, event);
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             long left = Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
@@ -275,6 +296,11 @@ public final class PacketSocket implements AutoCloseable {
     private synchronized void release() {
         users--;
         if (closed && users == 0) SystemCalls.close(descriptor);
+    }
+
+    /// Makes every later `send` of the other process fail. Packets that it has already sent can still be received.
+    synchronized void shutdownInput() {
+        if (!closed) SystemCalls.SHUTDOWN.call(descriptor, SHUT_RD);
     }
 
     /// Closes the socket and wakes all threads that are blocked on it.

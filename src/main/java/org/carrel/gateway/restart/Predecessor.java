@@ -1,5 +1,7 @@
 package org.carrel.gateway.restart;
 
+import static org.carrel.gateway.restart.HandoverChannel.SILENCE_TIMEOUT;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.carrel.gateway.restart.HandoverChannel.Received;
 import org.carrel.gateway.restart.HandoverMessage.Ask;
 import org.carrel.gateway.restart.HandoverMessage.Busy;
 import org.carrel.gateway.restart.HandoverMessage.Handed;
@@ -25,10 +28,6 @@ import org.carrel.gateway.restart.PacketSocket.Packet;
 /// The connection to the old Carrel process during a hot restart. The old process runs as this process's user or as
 /// root. Its messages are still validated, because it may be a different version of Carrel.
 public final class Predecessor implements AutoCloseable {
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
-    /// The timeout for receiving connections from the old process. It is long enough for the old process to finish
-    /// short requests first.
-    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(60);
     /// The timeout for messages from the old process after the takeover. The timeout is long, because the old
     /// process sends a message only when its remaining connections change.
     private static final Duration IDLE_TIMEOUT = Duration.ofDays(2);
@@ -42,13 +41,13 @@ public final class Predecessor implements AutoCloseable {
         }
     }
 
-    private final PacketSocket socket;
+    private final HandoverChannel channel;
     private final Place place;
     private final List<Integer> outputs;
     private final List<ListeningSocket> listeners;
 
     private Predecessor(PacketSocket socket, Place place, List<Integer> outputs, List<ListeningSocket> listeners) {
-        this.socket = socket;
+        this.channel = new HandoverChannel(socket, place.takesProgress());
         this.place = place;
         this.outputs = outputs;
         this.listeners = List.copyOf(listeners);
@@ -63,7 +62,7 @@ public final class Predecessor implements AutoCloseable {
         if (connection.isEmpty()) return Optional.empty();
         try (PacketSocket socket = connection.get()) {
             socket.send(who);
-            Packet packet = socket.receive(RESPONSE_TIMEOUT);
+            Packet packet = socket.receive(SILENCE_TIMEOUT);
             packet.drop();
             return switch (HandoverMessage.parse(packet.text())) {
                 case Me me -> Optional.of(me);
@@ -74,20 +73,22 @@ public final class Predecessor implements AutoCloseable {
     }
 
     /// Requests a hot restart and receives the old process's listening sockets. The old process keeps accepting
-    /// connections until `receive` is called.
+    /// connections until `receive` is called. It waits for as long as the calling thread makes progress.
     /// @return empty if no old process is running
     /// @throws RefusedException if the old process refuses
     public static Optional<Predecessor> requestHandover(Path path, String version) throws IOException {
         // Encode the request before connecting, because a new process's first JSON call can take seconds on a busy
         // machine.
         String ask = HandoverMessage.text(
-                new Ask(HandoverMessage.PROTOCOL, ProcessHandle.current().pid(), version, true));
+                new Ask(HandoverMessage.PROTOCOL, ProcessHandle.current().pid(), version, true, true));
         Optional<PacketSocket> connection = connect(path);
         if (connection.isEmpty()) return Optional.empty();
         PacketSocket socket = connection.get();
         try {
             socket.send(ask);
-            return Optional.of(fromResponse(socket, socket.receive(RESPONSE_TIMEOUT)));
+            Predecessor predecessor = fromResponse(socket, socket.receive(SILENCE_TIMEOUT));
+            predecessor.channel.startReporting();
+            return Optional.of(predecessor);
         } catch (IOException | RuntimeException failed) {
             socket.close();
             throw failed;
@@ -157,35 +158,42 @@ public final class Predecessor implements AutoCloseable {
     /// @throws EOFException if the old process died. This process can then take over with the connections received
     ///     so far.
     public int receive(List<HandedConnection> handedConnections) throws IOException {
-        sendReady();
+        if (!send(new Ready())) throw new EOFException("the other Carrel process closed the connection");
         while (true) {
-            Packet packet = socket.receive(HANDOVER_TIMEOUT);
-            switch (HandoverMessage.parse(packet.text())) {
-                case Handed handed -> handedConnections.add(HandedConnection.of(handed, packet));
+            Received next = channel.receive(SILENCE_TIMEOUT);
+            switch (next.message()) {
+                case Handed handed -> handedConnections.add(HandedConnection.of(handed, next.packet()));
                 case Yours(var busy) -> {
                     return busy;
                 }
                 case Refused(var reason) -> throw new RefusedException(reason);
-                default -> packet.drop();
+                default -> next.packet().drop();
             }
         }
     }
 
-    private void sendReady() throws EOFException {
-        try {
-            socket.send(HandoverMessage.text(new Ready()));
-        } catch (IOException gone) {
-            throw new EOFException("the other Carrel process closed the connection");
-        }
+    /// Tells the old process that this process is taking over. If the old process has already exited, nothing
+    /// happens.
+    /// @throws RefusedException if the old process has canceled the hot restart, so this process must not serve
+    public void confirmTakeover() throws IOException {
+        channel.stopReporting();
+        send(new Took());
     }
 
-    /// Tells the old process that this process has taken over. If the old process has already exited, nothing
-    /// happens.
-    public void confirmTakeover() {
+    /// @return false if the old process has exited
+    private boolean send(HandoverMessage message) throws IOException {
         try {
-            socket.send(HandoverMessage.text(new Took()));
-        } catch (IOException gone) {
-            // The predecessor has exited, so it needs no confirmation.
+            channel.send(message);
+            return true;
+        } catch (IOException notReading) {
+            // An old process that is still running says why it stopped reading.
+            try {
+                if (channel.receive(SILENCE_TIMEOUT).message() instanceof Refused(var reason))
+                    throw new RefusedException(reason);
+                throw notReading;
+            } catch (EOFException exited) {
+                return false;
+            }
         }
     }
 
@@ -203,11 +211,11 @@ public final class Predecessor implements AutoCloseable {
     public void receiveRemaining(Consumer<HandedConnection> handedConnections, Consumer<List<Use>> uses) {
         try {
             while (true) {
-                Packet packet = socket.receive(IDLE_TIMEOUT);
-                switch (HandoverMessage.parse(packet.text())) {
-                    case Handed handed -> handedConnections.accept(HandedConnection.of(handed, packet));
+                Received next = channel.receive(IDLE_TIMEOUT);
+                switch (next.message()) {
+                    case Handed handed -> handedConnections.accept(HandedConnection.of(handed, next.packet()));
                     case Busy(var present) -> uses.accept(present);
-                    default -> packet.drop();
+                    default -> next.packet().drop();
                 }
             }
         } catch (IOException end) {
@@ -219,6 +227,6 @@ public final class Predecessor implements AutoCloseable {
 
     @Override
     public void close() {
-        socket.close();
+        channel.close();
     }
 }

@@ -54,8 +54,8 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                 Restart=always
                 RestartSec=2
                 SuccessExitStatus=143
-                # Also applies to a reload. The first start of a new version takes a minute or two, longer under load.
-                TimeoutStartSec=600
+                # Also applies to a reload. Carrel itself ends a reload that makes no progress, so this is a last resort.
+                TimeoutStartSec=3600
                 TimeoutStopSec=90
 
                 # Sessions keep running when Carrel stops. Each session has its own scope in carrel.slice (with cgroup v1,
@@ -121,8 +121,8 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                     cd / && setsid "$program" up --take-over%s >>"$log" 2>&1 </dev/null &
                     begun=$!
                     echo "$begun" >"$pidfile"
-                    # Carrel prints its address when it is ready. The first start can take a minute or two.
-                    left=300
+                    # Carrel prints its address when it is ready. Wait until it has printed nothing for 15 minutes.
+                    left=900 previous=
                     while [ "$left" -gt 0 ]; do
                         sleep 1
                         # cmdline is empty once the process has exited; by then, its last output is in the log.
@@ -135,6 +135,7 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                             echo "$said" | tail -n 3 >&2
                             return 1
                         fi
+                        [ "$said" = "$previous" ] || left=900 previous=$said
                         left=$((left - 1))
                     done
                     echo "carrel, process $begun, is not ready yet; see $log" >&2

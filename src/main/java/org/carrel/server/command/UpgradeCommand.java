@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
         footer = {"", "Example:", "  carrel upgrade --config /etc/carrel/carrel.yaml"})
 public final class UpgradeCommand implements Callable<Integer> {
     private static final int MAX_TAIL_LINES = 40;
+    private static final int KILLED_STATUS = 128 + 9;
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     @Option(names = "--config", paramLabel = "FILE", description = "Settings file of the running Carrel server.")
@@ -129,6 +130,9 @@ public final class UpgradeCommand implements Callable<Integer> {
         }
         int status = started.waitFor();
         for (String line : last) if (!line.startsWith("carrel: ")) System.err.println(line);
+        if (status == KILLED_STATUS)
+            System.err.println("carrel: the new process was killed. If it timed out without making progress,"
+                    + " Carrel's log says so. Otherwise, check whether the machine ran out of memory");
         throw new StartException("the new process exited with status " + status + "; the old process "
                 + (ProcessHandle.of(running.pid()).isPresent()
                         ? running.pid() + " is still running"

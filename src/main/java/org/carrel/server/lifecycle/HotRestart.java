@@ -24,7 +24,6 @@ final class HotRestart {
     /// restart would lose them.
     private static final Duration RESERVATION_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration PAGE_REQUEST_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(30);
 
     private final Server server;
     private final GatewayHandoff departure;
@@ -64,6 +63,7 @@ final class HotRestart {
     boolean handOverTo(Successor successor) throws InterruptedException {
         long startNanos = System.nanoTime();
         boolean serverClosed = false;
+        successor.startReporting();
         try {
             departure.awaitPages(PAGE_REQUEST_TIMEOUT);
             sendConnections(successor);
@@ -72,7 +72,7 @@ final class HotRestart {
             departure.sweep();
             sendConnections(successor);
             successor.transferControl(departure.connections());
-            successor.awaitTakeover(TAKEOVER_TIMEOUT);
+            successor.awaitTakeover();
             retained.forEach(HandedConnection::drop);
             retained.clear();
             listeners().forEach(ListeningSocket::close);
@@ -83,6 +83,7 @@ final class HotRestart {
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
             return true;
         } catch (IOException failed) {
+            successor.abort(failed);
             log.warn(
                     "hot restart failed, so this process continues to serve requests successor={} cause=\"{}\"",
                     successor.pid(),

@@ -43,6 +43,8 @@ public final class ServerProcess {
     private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
     private static final int MAX_REOPEN_ATTEMPTS = 60;
     private static final Duration SESSION_STOP_TIMEOUT = Duration.ofSeconds(20);
+    /// Versions before 0.17 give their successor 120 seconds for all of its preparation.
+    private static final Duration WARM_UP_BUDGET = Duration.ofSeconds(45);
 
     /// Hooks that let a command customize the server's startup and shutdown.
     public interface Lifecycle {
@@ -184,11 +186,15 @@ public final class ServerProcess {
     }
 
     /// Runs the code that is slow on first use, before any client has to wait for it.
-    private static void warmUp(PrivilegedStartup launchers, Runnable warmUpTask) throws IOException {
+    private static void warmUp(PrivilegedStartup launchers, Runnable warmUpTask)
+            throws IOException, InterruptedException {
         try (Launcher launcher = launchers.launcher()) {
             launcher.scan();
         }
-        warmUpTask.run();
+        // A late warm-up finishes in the background. An interrupt could fail the initialization of a class for good.
+        if (!Threads.startDaemon("warm-up", warmUpTask::run).join(WARM_UP_BUDGET))
+            TakeOver.print("the warm-up is taking more than " + WARM_UP_BUDGET.toSeconds()
+                    + " seconds; continuing without it");
     }
 
     private Optional<ControlSocket> openControlSocket(Me me) {

@@ -117,9 +117,7 @@ public final class TakeOver {
         try {
             busy = predecessor.get().receive(handedConnections);
         } catch (Predecessor.RefusedException refused) {
-            drop();
-            throw new StartException("process " + predecessor.get().pid()
-                    + " refused to hand over its connections and keeps running: " + refused.getMessage());
+            throw giveUp(refused);
         } catch (EOFException died) {
             print("process " + predecessor.get().pid() + " exited during the handover; starting normally");
         } catch (IOException broken) {
@@ -128,16 +126,27 @@ public final class TakeOver {
         }
     }
 
+    private StartException giveUp(Predecessor.RefusedException refused) {
+        drop();
+        return new StartException("process " + predecessor.orElseThrow().pid()
+                + " refused to hand over its connections and keeps running: " + refused.getMessage());
+    }
+
     private void drop() {
         handedConnections.forEach(HandedConnection::drop);
         handedConnections.clear();
     }
 
     /// Completes the takeover by serving the received connections and any that are handed over later.
-    void complete(Server server) throws IOException, InterruptedException {
+    void complete(Server server) throws IOException, StartException, InterruptedException {
         if (predecessor.isEmpty()) return;
         Predecessor before = predecessor.get();
-        before.confirmTakeover();
+        try {
+            before.confirmTakeover();
+        } catch (Predecessor.RefusedException refused) {
+            server.closeForHandoff();
+            throw giveUp(refused);
+        }
         // `carrel upgrade` discards the log lines that this process has written so far.
         Optional<String> fallback =
                 server.revisionFailure().map(reason -> "this node uses earlier settings, because it " + reason);

@@ -145,7 +145,7 @@ class ControlSocketTest {
     @Test
     void rejects_another_protocol_version_and_reports_both_versions() throws IOException {
         try (PacketSocket asker = PacketSocket.connect(path)) {
-            asker.send(HandoverMessage.text(new Ask(99, 1, "9", true)));
+            asker.send(HandoverMessage.text(new Ask(99, 1, "9", true, true)));
             assertThat(HandoverMessage.parse(asker.receive(TIMEOUT).text()))
                     .isInstanceOfSatisfying(
                             Refused.class,
@@ -158,7 +158,8 @@ class ControlSocketTest {
     void allows_one_takeover_at_a_time_and_another_after_it_is_abandoned() throws Exception {
         try (PacketSocket first = PacketSocket.connect(path)) {
             Packet place = ask(first);
-            assertThat(HandoverMessage.parse(place.text())).isEqualTo(new Place(ME.pid(), ME.uid(), ME.version()));
+            assertThat(HandoverMessage.parse(place.text()))
+                    .isEqualTo(new Place(ME.pid(), ME.uid(), ME.version(), true));
             assertThat(place.files()).as("output, error, listener").hasSize(3);
             place.drop();
             try (PacketSocket second = PacketSocket.connect(path)) {
@@ -198,7 +199,7 @@ class ControlSocketTest {
     }
 
     private static Packet ask(PacketSocket asker) throws IOException {
-        asker.send(HandoverMessage.text(new Ask(HandoverMessage.PROTOCOL, 1, "test", true)));
+        asker.send(HandoverMessage.text(new Ask(HandoverMessage.PROTOCOL, 1, "test", true, true)));
         return asker.receive(TIMEOUT);
     }
 

@@ -43,8 +43,9 @@ class HandoverMessageTest {
     private static final List<HandoverMessage> ALL = List.of(
             new Who(),
             new Me(812, 0, "0.4", List.of("up", "--config", "a b"), "/srv", Map.of("CARREL_LOG", "json")),
-            new Ask(HandoverMessage.PROTOCOL, 933, "0.5", true),
-            new Place(812, 0, "0.4"),
+            new Ask(HandoverMessage.PROTOCOL, 933, "0.5", true, true),
+            new Place(812, 0, "0.4", true),
+            new HandoverMessage.Working(),
             new Refused("no"),
             new Ready(),
             new Yours(3),
