@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.carrel</groupId>
   <artifactId>carrel</artifactId>
-  <version>0.16.0</version>
+  <version>0.17.0</version>
   <name>Carrel</name>
   <description>Turns ordinary machines into a library of desks for people who work with R and Python.</description>
   <licenses>
@@ -38,6 +38,7 @@
     <!-- Every buffer is checked for leaks. With -Dleak.records=4, a leak report also shows where it was used. -->
     <leak.records>0</leak.records>
     <test.jvms>4</test.jvms>
+    <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <!-- A tag expression that selects the tests; src/test/runner/run.sh has one for each tier. -->
     <surefire.tags>!long</surefire.tags>
   </properties>
@@ -242,6 +243,7 @@
           <!-- The same order on every machine. Classes that mostly wait come early, and the simulator keeps both cores busy at the end. -->
           <runOrder>alphabetical</runOrder>
           <groups>${surefire.tags}</groups>
+          <reportsDirectory>${test.reports}</reportsDirectory>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>

@@ -11,7 +11,12 @@ KEYCLOAK_START_SECONDS=300
 
 list_scenarios() {
     echo 'Run a scenario with: ./carrel test --long NAME [--small] [KEY=VALUE]...'
+    echo 'Run them all with:   ./carrel test --long all [--jobs=N] [KEY=VALUE]...'
     echo
+    describe_scenarios
+}
+
+describe_scenarios() {
     awk '/^scenario_[a-z0-9_]+\(\)/ {
             name = substr($1, 10, length($1) - 11); gsub(/_/, "-", name)
             printf "  %-22s %s\n", name, substr(previous, 3)
@@ -19,17 +24,32 @@ list_scenarios() {
         { previous = $0 }' "$ROOT/src/test/runner/scenarios.sh"
 }
 
-run_scenario() { # $1: name
-    scenario=$1 cluster=''
+# Sets `scenario` and `function`.
+find_scenario() { # $1: name
+    scenario=$1
+    for pair in $MERGED; do
+        [ "${pair%:*}" = "$1" ] || continue
+        scenario=${pair#*:}
+        say "$1 is part of the scenario $scenario"
+    done
     function=scenario_$(printf %s "$scenario" | tr - _)
     if [ "$(command -v "$function")" != "$function" ]; then
         die "there is no long scenario named \"$scenario\"; ./carrel test --long lists them"
     fi
-    require_all=yes
-    repeat_arguments="--long $scenario${small:+ --small}$(printf %s "$parameters" | sed 's/-Dcarrel\.//g')"
+}
+
+typed_parameters() { printf %s "$parameters" | sed 's/-Dcarrel\.//g'; }
+
+# A series (series.sh) has already installed the common packages and built everything.
+is_in_series() { [ -n "${CARREL_TEST_SERIES_LOGS:-}" ]; }
+
+run_scenario() { # $1: name
+    find_scenario "$1"
+    require_all=yes cluster='' tags=''
+    repeat_arguments="--long $scenario${small:+ --small}$(typed_parameters)"
     CACHE=$(cache_directory "$ROOT")
     mkdir -p "$CACHE"
-    need_packages_of full
+    is_in_series || need_packages_of full
     start_run
     "$function"
     show_figures
@@ -46,18 +66,29 @@ junit() { # $1: classes, separated by commas; then KEY=VALUE for the system prop
         set -- "$@" "-Dcarrel.$property"
         shift
     done
-    run_maven "-Dtest=$classes" -Dsurefire.tags= -Dtest.jvms=1 "-Dcarrel.scenario=$scenario" \
-        ${cluster:+"-Djvm=$cluster/bin/java"} "$@" test
+    if is_in_series; then set -- "$@" "-DtempDir=surefire-$scenario" surefire:test; else set -- "$@" test; fi
+    run_maven "-Dtest=$classes" "-Dsurefire.tags=$tags" -Dtest.jvms=1 "-Dtest.reports=$CLASS_LOGS" \
+        "-Dcarrel.scenario=$scenario" ${cluster:+"-Djvm=$cluster/bin/java"} "$@"
+}
+
+# Runs `junit` without the methods that the full tier runs in the same way.
+only_long() {
+    tags=long
+    "$@"
+    tags=''
 }
 
 # Runs a script as one test.
 script() {
     log=$RESULTS/${1##*/}.log
+    trap 'exit 130' INT TERM # waits until the script has cleaned up
     say "running $1; its output goes to ${log#"$ROOT"/}"
     if "$@" >"$log" 2>&1 </dev/null; then outcome=passed; else outcome=failed; fi
     tail -n "$MAX_LOG_LINES" "$log" >"$RESULTS/last-lines.txt"
     printf '%s\t%s\t-\tlast-lines.txt\n' "$outcome" "${1##*/}" >>"$RESULTS/results.tsv"
 }
+
+need_compiled_tests() { is_in_series || run_maven test-compile; }
 
 need_root() { is_root || die "the scenario $scenario must be run as root"; }
 
@@ -88,8 +119,14 @@ need_parameter() { # $1: key, $2: what to supply
 need_conda() { # $1: directory in the cache; then packages of conda-forge
     environment=$CACHE/$1
     shift
-    [ ! -d "$environment" ] || return 0
+    locked "$environment" create_conda_environment "$@"
+}
+
+create_conda_environment() {
+    # The history is written last, so an interrupted installation has none.
+    [ ! -s "$environment/conda-meta/history" ] || return 0
     have micromamba || die "the scenario $scenario installs $* from conda-forge; install micromamba first"
+    rm -rf "$environment"
     with_progress "installing $* from conda-forge" "$RESULTS/conda.log" \
         micromamba create -y -q -p "$environment" --override-channels -c conda-forge "$@"
 }
@@ -185,7 +222,12 @@ END
 need_dist() {
     need_root
     need_packages debootstrap
-    "$ROOT/carrel" dist
+    if is_in_series; then locked "$SERIES/.dist" dist_once; else "$ROOT/carrel" dist; fi
+}
+
+dist_once() {
+    [ -f "$SERIES/.dist" ] || "$ROOT/carrel" dist
+    touch "$SERIES/.dist"
 }
 
 # Starts Keycloak from Maven Central, sets `keycloak_url`, and stops it when the run ends.

@@ -8,6 +8,8 @@
 . "$ROOT/src/test/runner/report.sh"
 # shellcheck source=src/test/runner/long.sh
 . "$ROOT/src/test/runner/long.sh"
+# shellcheck source=src/test/runner/series.sh
+. "$ROOT/src/test/runner/series.sh"
 
 # The tiers as JUnit tag expressions. DEFAULT and REST are disjoint, and together they are FULL (see TiersTest).
 QUICK_TAGS='!long & !real & !browser & !slow'
@@ -21,11 +23,15 @@ usage: ./carrel test [OPTION]...                Run the default tier, which cove
        ./carrel test CLASS[#METHOD]...          Run the named tests.
        ./carrel test --long                     List the long scenarios.
        ./carrel test --long NAME [KEY=VALUE]... Run a long scenario. KEY=VALUE overrides one of its parameters.
+       ./carrel test --long NAME NAME...        Run several long scenarios, and print one table.
+       ./carrel test --long all [KEY=VALUE]...  Run every scenario at its smallest size, unless it has passed on this code.
 
   --quick        Run only the fast tests that need no other programs.
   --full         Run every test except the long scenarios.
   --rest         Run the tests of --full that are not in the default tier.
   --small        Run a long scenario at its smallest size.
+  --jobs=N       Run N long scenarios at a time (default: 1).
+  --keep-passed  With --long all, also skip the scenarios that passed on other code.
   --no-install   Install nothing. A missing package fails the run.
   --require-all  Fail instead of skipping a test that cannot run on this machine (default for root).
 
@@ -46,7 +52,7 @@ run_tests() {
     # Maven's own work is over before the optimizing compiler would pay off.
     export MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}"
     case $tier in
-    long) run_scenario "$names" ;;
+    long) case $names in all | *,*) run_series ;; *) run_scenario "$names" ;; esac ;;
     quick) run_tier "$QUICK_TAGS" ;;
     default) need_packages_of default && run_tier "$DEFAULT_TAGS" ;;
     full) need_packages_of full && run_tier "$FULL_TAGS" ;;
@@ -56,7 +62,7 @@ run_tests() {
 }
 
 read_test_options() {
-    tier=default names='' parameters='' small='' install=yes require_all=''
+    tier=default names='' parameters='' small='' install=yes require_all='' jobs=1 keep_passed=''
     for argument; do
         case $argument in
         --quick | --full | --rest | --long)
@@ -64,6 +70,9 @@ read_test_options() {
             tier=${argument#--}
             ;;
         --small) small=yes ;;
+        --jobs=[1-9] | --jobs=[1-9][0-9]) jobs=${argument#*=} ;;
+        --jobs*) die 'write --jobs=N, with a number from 1 to 99' ;;
+        --keep-passed) keep_passed=yes ;;
         --no-install) install='' ;;
         --require-all) require_all=yes ;;
         -h | --help) test_usage; exit ;;
@@ -73,6 +82,8 @@ read_test_options() {
         esac
     done
     [ -z "$small" ] || [ "$tier" = long ] || die '--small is only valid with --long'
+    [ "$jobs" = 1 ] || [ "$tier" = long ] || die '--jobs is only valid with --long'
+    [ -z "$keep_passed" ] || [ "$tier/$names" = long/all ] || die '--keep-passed is only valid with --long all'
     case $tier/$names in
     long/* | */) ;;
     default/*) tier=named ;;
@@ -123,5 +134,5 @@ run_maven() {
     trap 'kill "$maven" 2>/dev/null; exit 130' INT TERM
     show_progress_while_alive "$maven"
     wait "$maven" || verdict=FAILED
-    trap - INT TERM
+    trap 'exit 130' INT TERM
 }

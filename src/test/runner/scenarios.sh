@@ -1,7 +1,21 @@
-# shellcheck shell=sh disable=SC2154  # long.sh sets the variables
+# shellcheck shell=sh disable=SC2154,SC2034  # the files of this directory share their variables
 # The long scenarios. Each is a function `scenario_NAME` below a one-line comment, which `./carrel test --long` lists.
 # A test class or method that runs only in a scenario names it with @LongScenario; TiersTest checks both directions.
 # The functions used here are in long.sh. `size FULL SMALLEST` chooses by the option --small.
+
+# These write files into the checkout and are not tests, so `--long all` leaves them out.
+RECORDERS='record-release survival-picture'
+# With --jobs, the scenarios of one line run one after the other. They share the machine's swap, the Debian systems in
+# the cache, or a conda environment, or they would overload the machine together.
+SERIAL='ordinary-week sleep swap full-node
+kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines-mixed
+package tutorial setup
+editors rstudio rstudio-class rstudio-drain
+pins pin-chain'
+# These compare times or CPU use, so nothing else may run beside them.
+ALONE='class-start cluster-burst engine-overhead rserve-queue warm-sessions'
+# Other names of scenarios, as NAME:SCENARIO.
+MERGED='booted-memory:booted-service homework:ordinary-week nbgitpuller:jupyterlab rolling-upgrade:upgrades'
 
 # ---- Sessions survive
 
@@ -15,13 +29,13 @@ scenario_crashes() {
 }
 
 # Start sessions while the privileged starter is going to sleep.
-scenario_starter_sleep() { junit StarterSleepTest; }
+scenario_starter_sleep() { only_long junit StarterSleepTest; }
 
-# Upgrade 20 times under 50 open pages and steady traffic.
-scenario_upgrades() { junit UpgradePagesTest,HotRestartTest "pages=$(size 50 2)" "rounds=$(size 20 1)"; }
-
-# Upgrade each of three nodes five times while their sessions are in use.
-scenario_rolling_upgrade() { junit RollingUpgradeTest nodes=3 "rounds=$(size 5 1)"; }
+# Upgrade one node 20 times under 50 open pages, and each of three nodes five times while their sessions are in use.
+scenario_upgrades() {
+    junit UpgradePagesTest,HotRestartTest "pages=$(size 50 2)" "rounds=$(size 20 1)"
+    junit RollingUpgradeTest nodes=3 "rounds=$(size 5 1)"
+}
 
 # Upgrade three nodes from each release under open pages, and revoke rights while versions are mixed.
 scenario_upgrade_from_release() { from_each_release junit ClusterInUseTest,MixedVersionsTest; }
@@ -39,20 +53,16 @@ scenario_downgrade() { from_each_release junit BackAndForthTest; }
 # Add a machine with `carrel join --start` and the init script, with a missing package and with failures halfway.
 scenario_join_start() { junit JoinStartTest; }
 
-# Reload, restart and kill the service on a booted Linux, with and without PAM sessions.
+# On a booted Linux, reload, restart and kill the service with and without PAM sessions, and exhaust the memory.
 scenario_booted_service() {
     junit BootedMachineTest ends=true
-    junit BootedMachineTest pam=true
+    junit BootedMachineTest#sessions_outlive_the_service_and_have_limits_of_their_own pam=true
 }
-
-# Exhaust the memory of a session, of carrel.slice and of the whole machine on a booted Linux.
-scenario_booted_memory() { junit BootedMachineTest#the_kernels_counters_tell_which_memory_limit_was_reached; }
 
 # Page out processes and containers to a temporary swap file, and fill the cap on all sessions.
 scenario_swap() {
     need_root
-    junit StarterLauncherTest
-    junit DockerLauncherTest
+    only_long junit StarterLauncherTest,DockerLauncherTest
 }
 
 # Let Jupyter and Shiny sleep: through restarts, behind a gateway of the last release, and under Docker.
@@ -117,7 +127,7 @@ scenario_simulation() {
 }
 
 # Simulate 10,000 histories of users, apps, homes and backups under partitions, full disks and restores.
-scenario_simulate_state() { junit StateSimulatorTest "sim.histories=$(size 10000 20)"; }
+scenario_simulate_state() { only_long junit StateSimulatorTest "sim.histories=$(size 10000 20)"; }
 
 # Find the first simulator seed that detects each planted bug.
 scenario_planted_bugs() { need_packages patch && script src/test/sim/mutants/run ${small:+fencing client-rejected}; }
@@ -160,7 +170,7 @@ scenario_ledger() { junit LedgerMonthTest,LedgerRunTest "months=$(size 12 1)" "s
 scenario_growth() { junit GrowthTest "growth=$(size all pages)"; }
 
 # Measure 30 forked Shiny sessions beside ordinary ones.
-scenario_forks() { junit ForkTest "sessions=$(size 30 3)"; }
+scenario_forks() { junit ForkTest#a_forked_session_is_ready_sooner_and_smaller "sessions=$(size 30 3)"; }
 
 # Upgrade Carrel under load while the session is a Slurm job.
 scenario_slurm_hot_restart() {
@@ -259,17 +269,17 @@ scenario_editors() { with_editors junit SecretsPageTest,EditorContractTest; }
 # Follow a class through several days on a server from `carrel setup`. The parameters are those of the scenario editors.
 scenario_ordinary_week() { need_renv && with_editors junit OrdinaryWeekTest "renv=$CACHE/renv/lib/R/library" ${small:+origin=own}; }
 
-# Hand out, collect and return an renv project, as in ordinary-week. Supply rstudio=PATH_OF_RSERVER.
-scenario_homework() { need_renv && with_editors junit HomeworkTest "renv=$CACHE/renv/lib/R/library" ${small:+origin=own}; }
-
 # Drain a node under a real RStudio Server, move the home, and resume over TLS. Supply rstudio=PATH_OF_RSERVER.
 scenario_rstudio_drain() { need_rstudio && junit RStudioDrainTest; }
 
 # Sign in, upload a file, survive a crash and reload a Shiny app, in Firefox and in Chromium.
 scenario_browsers() { need_packages firefox-esr && junit BrowsersTest; }
 
-# Start JupyterLab from conda-forge with a kernel.
-scenario_jupyterlab() { need_conda jupyterlab jupyterlab && junit RealWorkloadsTest "jupyter=$CACHE/jupyterlab/bin/jupyter-lab"; }
+# Start JupyterLab from conda-forge with a kernel, and follow nbgitpuller links through the sign-in and a cold start.
+scenario_jupyterlab() {
+    need_conda nbgitpuller nbgitpuller jupyterlab
+    junit GitPullLinksTest,RealWorkloadsTest#'jupyter_answers_*+a_terminal_of_jupyter_*' "jupyter=$CACHE/nbgitpuller/bin/jupyter-lab"
+}
 
 # Use code-server from conda-forge in Chromium, in path mode and on a session's origin, until it is idle.
 scenario_vscode() {
@@ -278,21 +288,14 @@ scenario_vscode() {
     junit VsCodeTest "vscode=$CACHE/code-server/bin/code-server"
 }
 
-# Follow nbgitpuller links to a local repository, through the sign-in and a cold start.
-scenario_nbgitpuller() {
-    need_packages git
-    need_conda nbgitpuller nbgitpuller jupyterlab
-    junit GitPullLinksTest "jupyter=$CACHE/nbgitpuller/bin/jupyter-lab"
-}
-
 # Open RStudio for users without a machine account. rstudio=PATH_OF_RSERVER replaces the test double.
-scenario_rstudio_class() { need_root && junit RStudioWithoutAccountsTest,RStudioSuspensionTest,RStudioWorkspaceTest; }
+scenario_rstudio_class() { need_root && junit RStudioWithoutAccountsTest; }
 
 # Test the reconnection of Shiny pages with the Shiny of other Debian releases.
 scenario_shiny_versions() {
     need_root
     need_packages debootstrap
-    run_maven test-compile
+    need_compiled_tests
     script src/test/link/matrix "$CACHE/shiny-versions" ${small:+trixie}
 }
 
@@ -364,7 +367,7 @@ scenario_published_kinds() {
     need_marimo
     need_conda kinds-quarto quarto
     link_into_opt
-    junit PublishedKindsTest,RenderersTest
+    only_long junit PublishedKindsTest,RenderersTest
 }
 
 # Run a report every minute on three nodes, through an upgrade and a power cut of its node.
@@ -389,7 +392,7 @@ scenario_api_processes() {
 # Install the packages of published apps on three nodes, and test the limits of builds.
 scenario_published_packages() {
     need_packages r-base-dev python3-flask python3-pip
-    junit PublishedPackagesTest,PublishedBuildsTest,BuildScriptsTest
+    only_long junit PublishedPackagesTest,PublishedBuildsTest,BuildScriptsTest
 }
 
 # Run documents and scripts again, also during an upgrade, and read their outputs and emails.
@@ -474,7 +477,7 @@ scenario_my_files() { junit MyFilesPageTest; }
 scenario_large_files() { junit LargeFilesTest "mebibytes=$(size 2049 64)" "files=$(size 100000 2500)"; }
 
 # Write a ZIP archive with a file of more than 4 GiB and 500,000 entries.
-scenario_zip_limits() { junit ZipWriterTest; }
+scenario_zip_limits() { only_long junit ZipWriterTest; }
 
 # ---- The release
 
@@ -488,7 +491,7 @@ scenario_tutorial() { need_dist && need_packages pebble && script src/test/packa
 scenario_setup() { need_dist && need_packages pebble && script src/test/package/setup "$CACHE/debian"; }
 
 # Fuzz each of Carrel's own parsers for ten minutes. Select some with parsers=http1,age.
-scenario_fuzz() { junit ParserFuzzTest parsers=all "seconds=$(size 600 10)"; }
+scenario_fuzz() { only_long junit ParserFuzzTest parsers=all "seconds=$(size 600 10)"; }
 
 # Build Carrel without courses, without pools and without notices, and run each demo.
 scenario_feature_removal() { junit FeatureRemovalTest; }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Follows links to the real nbgitpuller, which pulls from a local repository.
 @Needs(Needs.Thing.CHROMIUM)
-@LongScenario("nbgitpuller")
+@LongScenario("jupyterlab")
 class GitPullLinksTest {
     private static final String SETTINGS = """
         apps:

@@ -67,6 +67,7 @@ class OrdinaryWeekTest {
             day("Friday", this::continueAfterReboot);
             homework.extendCollectAndReturn();
             homework.readFeedback();
+            homework.endTerm();
             assertThat(server.machine.run("carrel check")).contains("0 errors");
         }
     }

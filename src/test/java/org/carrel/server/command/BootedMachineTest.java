@@ -142,7 +142,7 @@ class BootedMachineTest {
     }
 
     @Test
-    @LongScenario("booted-memory")
+    @LongScenario("booted-service")
     void the_kernels_counters_tell_which_memory_limit_was_reached() throws Exception {
         try (BootedLinux machine = BootedLinux.boot(UNITS, BootedMachineTest::install)) {
             machine.run(". /srv/user.sh; carrel_is_ready; sign_in ada:" + PASSWORD);
