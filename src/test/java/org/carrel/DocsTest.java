@@ -39,6 +39,21 @@ class DocsTest {
         assertThat(broken).isEmpty();
     }
 
+    /// `stage_files` in `src/build/dist.sh` decides what a release contains.
+    @Test
+    void pages_of_a_release_link_only_to_files_of_the_release() throws IOException {
+        String shipped = "{*.md,LICENSE,carrel,docs/**,examples,examples/**,demo/apps/**,demo/samples/**}";
+        var release = ROOT.getFileSystem().getPathMatcher("glob:" + shipped);
+        List<String> broken = new ArrayList<>();
+        for (Path page : files("{*.md,docs/**.md,examples/**.md}"))
+            for (String link : findAll(LINK, prose(page), 1)) {
+                if (link.matches("([a-z]+:|#).*")) continue;
+                Path target = page.resolveSibling(link.split("#", 2)[0]).normalize();
+                if (!release.matches(ROOT.relativize(target))) broken.add(ROOT.relativize(page) + " -> " + link);
+            }
+        assertThat(broken).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"docs/guide", "docs/adr"})
     void the_index_lists_every_page_of_its_folder(String folder) throws IOException {
