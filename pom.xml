@@ -7,13 +7,13 @@
   <artifactId>carrel</artifactId>
   <version>0.17.0</version>
   <name>Carrel</name>
-  <description>Turns ordinary machines into a library of desks for people who work with R and Python.</description>
+  <description>Multi-user server for Shiny, Jupyter and RStudio sessions</description>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
 
   <properties>
-    <!-- a release has them elsewhere: see the script carrel -->
+    <!-- src/build/dist.sh collects the libraries of a release in another directory. -->
     <libraries>${project.build.directory}/lib</libraries>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -259,7 +259,7 @@
           <execution>
             <id>lib</id><phase>process-classes</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeScope>runtime</includeScope><outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <includeScope>runtime</includeScope><outputDirectory>${libraries}</outputDirectory>
               <excludeArtifactIds>bcprov-jdk18on,bcpkix-jdk18on,bcutil-jdk18on,sqlite-jdbc</excludeArtifactIds>
             </configuration>
           </execution>
@@ -317,8 +317,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Bouncy Castle without its signatures: nothing here asks who signed it, every JVM paid for checking 8000 names
-           at its start, and the cache for a quick start leaves signed classes out. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version>
         <executions>
@@ -343,43 +341,51 @@
             </configuration>
           </execution>
           <execution>
-            <id>unsigned</id><phase>process-classes</phase><goals><goal>run</goal></goals>
+            <id>repack</id><phase>process-classes</phase><goals><goal>run</goal></goals>
             <configuration>
-              <target>
+              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                <!-- Only a release has fixed times, because Ant needs the real ones to skip a jar that is up to date. -->
+                <presetdef if:set="reproducible" name="repack"><jar modificationtime="${project.build.outputTimestamp}"/></presetdef>
+                <presetdef unless:set="reproducible" name="repack"><jar/></presetdef>
+                <!-- Bouncy Castle without its signatures: checking them slows every start, and the startup cache leaves out signed classes. -->
                 <macrodef name="unsigned">
                   <attribute name="name"/>
                   <sequential>
-                    <jar destfile="${project.build.directory}/lib/@{name}.jar">
+                    <repack destfile="${libraries}/@{name}.jar">
                       <zipfileset src="${org.bouncycastle:@{name}:jar}" excludes="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.DSA,META-INF/*.RSA"/>
                       <manifest><attribute name="Multi-Release" value="true"/></manifest>
-                    </jar>
+                    </repack>
                   </sequential>
                 </macrodef>
                 <unsigned name="bcprov-jdk18on"/>
                 <unsigned name="bcpkix-jdk18on"/>
                 <unsigned name="bcutil-jdk18on"/>
                 <!-- SQLite for the machines Carrel runs on: its library for all others is ten times as large -->
-                <jar destfile="${project.build.directory}/lib/sqlite-jdbc-${sqlite.version}.jar">
+                <repack destfile="${libraries}/sqlite-jdbc-${sqlite.version}.jar">
                   <zipfileset src="${org.xerial:sqlite-jdbc:jar}" excludes="META-INF/MANIFEST.MF,org/sqlite/native/**"/>
                   <zipfileset src="${org.xerial:sqlite-jdbc:jar}" includes="org/sqlite/native/Linux/x86_64/**,org/sqlite/native/Linux/aarch64/**,org/sqlite/native/Linux/riscv64/**"/>
-                </jar>
-              </target>
-            </configuration>
-          </execution>
-          <!-- picocli from its own sources: as it is published it is of Java 5, which the cache for a quick start leaves out;
-               its 170 classes took a tenth of a second of each start. A Maven without a compiler leaves it as it is. -->
-          <execution>
-            <id>picocli-of-today</id><phase>process-classes</phase><goals><goal>run</goal></goals>
-            <configuration>
-              <target xmlns:if="ant:if">
+                </repack>
+                <!-- picocli is published for Java 5, whose classes the startup cache leaves out. Compiling it again saves 0.1 s
+                     at each start. A Maven without a compiler keeps the published jar. -->
                 <available property="compiler" classname="com.sun.tools.javac.Main"/>
                 <mkdir dir="${project.build.directory}/picocli/classes"/>
                 <javac if:set="compiler" srcdir="${project.build.directory}/picocli/sources" destdir="${project.build.directory}/picocli/classes" release="17" debug="true" debuglevel="lines,source" nowarn="true" includeantruntime="false" encoding="UTF-8"/>
-                <jar if:set="compiler" destfile="${project.build.directory}/lib/picocli-${picocli.version}.jar" basedir="${project.build.directory}/picocli/classes"/>
+                <repack if:set="compiler" destfile="${libraries}/picocli-${picocli.version}.jar" basedir="${project.build.directory}/picocli/classes"/>
               </target>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <!-- Lists the libraries and their licenses for src/build/notices. Only `./carrel dist` runs it. -->
+      <plugin>
+        <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version>
+        <configuration>
+          <projectType>application</projectType>
+          <outputFormat>json</outputFormat>
+          <includeLicenseText>true</includeLicenseText>
+          <!-- Each package adds its own components, so the packages cannot share a serial number. -->
+          <includeBomSerialNumber>false</includeBomSerialNumber>
+        </configuration>
       </plugin>
     </plugins>
   </build>

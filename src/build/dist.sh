@@ -31,7 +31,8 @@ dist() {
     name=carrel-$version stage=$TARGET/dist/carrel-$version
     rm -rf "$TARGET/dist"
     stage_files
-    stage_libraries
+    collect_libraries
+    cp -R "$libraries/." "$stage/"
     pack_archive
     if [ -x "$JDK/bin/jlink" ]; then "$ROOT/src/build/package/build" "$stage" "$version" "$TARGET"
     else say "skipped the .deb and .rpm packages and the image: they bundle a Java runtime, and $JDK has no jlink to build it"; fi
@@ -50,7 +51,12 @@ dist_image() {
     find_jdk
     build
     identify_release
-    "$ROOT/src/build/package/image" "$TARGET" "$version" "$TARGET"
+    collect_libraries
+    stage=$(mktemp -d "$TARGET/image.XXXXXX")
+    trap 'rm -rf "$stage"' EXIT
+    cp -R "$libraries/." "$stage/"
+    cp "$TARGET/carrel.jar" "$stage/program/"
+    "$ROOT/src/build/package/image" "$stage/program" "$version" "$TARGET"
 }
 
 stage_files() {
@@ -62,24 +68,39 @@ stage_files() {
     cp -R "$ROOT/examples/." "$stage/examples/"
 }
 
-# Maven copies the libraries again, because target/lib may still contain jars of earlier builds.
-stage_libraries() {
-    maven_step 'collecting libraries' "$TARGET/dist/lib.log" \
-        dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$stage/program/lib"
-    maven_step 'collecting optional libraries' "$TARGET/dist/optional.log" -Dlibraries="$stage/program/lib" \
-        dependency:copy-dependencies@ec2 dependency:copy-dependencies@mail dependency:copy-dependencies@ldap \
-        dependency:copy-dependencies@oidc dependency:copy-dependencies@kubernetes dependency:copy-dependencies@acme
+# Sets `libraries` to a directory with program/lib, the SBOM and the third-party notices, which later runs reuse.
+collect_libraries() {
+    libraries=$TARGET/release-libraries
+    inputs=$(cat "$JDK/release" "$ROOT/pom.xml" "$ROOT/src/build/dist.sh" "$ROOT/src/build/notices/"* | sha256sum)
+    if have flock; then exec 8>"$libraries.lock" && flock 8; fi
+    if [ ! -d "$libraries" ] || ! grep -qsxF "$inputs" "$libraries.inputs"; then copy_libraries; fi
+    exec 8>&-
+}
+
+# Maven copies and trims the libraries again, because target/lib may still contain jars of earlier builds.
+copy_libraries() {
+    need_maven
+    rm -rf "$libraries" "$libraries.inputs"
+    export TZ=UTC # A jar stores local times.
+    maven_step 'collecting libraries' "$libraries.log" -Dlibraries="$libraries/program/lib" -Dreproducible \
+        dependency:copy-dependencies@lib dependency:copy-dependencies@ec2 dependency:copy-dependencies@mail \
+        dependency:copy-dependencies@ldap dependency:copy-dependencies@oidc dependency:copy-dependencies@kubernetes \
+        dependency:copy-dependencies@acme dependency:properties dependency:unpack@picocli-sources antrun:run@repack \
+        org.cyclonedx:cyclonedx-maven-plugin:makeBom
     for native in $NATIVES; do
-        set -- "$stage/program/lib"/*"$native".jar
+        set -- "$libraries/program/lib"/*"$native".jar
         [ -f "$1" ] || die "no library for $native was found; a release must support all of these platforms: $NATIVES"
     done
+    "$JDK/bin/java" -XX:TieredStopAtLevel=1 -cp "$libraries/program/lib/*" "$ROOT/src/build/notices/Inventory.java" \
+        "$TARGET/bom.json" "$ROOT/src/build/notices" "$libraries"
+    echo "$inputs" >"$libraries.inputs"
 }
 
 # The order, times, owners and modes are fixed, so that the same commit always produces the same bytes.
 pack_archive() {
     tar -C "$TARGET/dist" --format=ustar --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner \
         --mode=u=rwX,go=rX -cf "$TARGET/dist/$name.tar" "$name"
-    gzip -9 -n <"$TARGET/dist/$name.tar" >"$TARGET/dist/$name.tar.gz"
+    gzip -4 -n <"$TARGET/dist/$name.tar" >"$TARGET/dist/$name.tar.gz"
     mv -f "$TARGET/dist/$name.tar.gz" "$TARGET/$name.tar.gz"
     say "created $TARGET/$name.tar.gz ($(du -k "$TARGET/$name.tar.gz" | cut -f1) KiB, sha256 $(sha256sum <"$TARGET/$name.tar.gz" | cut -d' ' -f1))"
     say "to try it on any machine with Java 25, run: tar -xzf $name.tar.gz && $name/carrel demo"

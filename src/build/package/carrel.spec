@@ -3,10 +3,16 @@ Name: carrel
 Version: %{carrel_version}
 Release: 1
 Summary: Multi-user server for Shiny, Jupyter and RStudio sessions
-License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0
+# The main licenses of Carrel, its libraries and Java. THIRD-PARTY-NOTICES.txt and java/legal have the details.
+License: Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND MIT AND MIT-0 AND GPL-2.0-only WITH Classpath-exception-2.0
 AutoReqProv: no
 Requires: glibc >= %{glibc}, ca-certificates, util-linux, shadow-utils
-Recommends: nftables, rsync
+# Every Debian system has the following programs and modules, but a minimal RPM-based system does not.
+Requires: coreutils, diffutils, findutils, grep, gzip, sed, tar, /usr/bin/perl
+Requires: perl(Cwd), perl(Errno), perl(Exporter), perl(Fcntl), perl(File::Basename), perl(File::Path), perl(IO::Handle)
+Requires: perl(IO::Select), perl(IO::Socket::INET), perl(IO::Socket::UNIX), perl(List::Util), perl(POSIX), perl(Socket)
+Requires: perl(constant), perl(lib), perl(re), perl(strict), perl(warnings)
+Recommends: nftables, rsync, tzdata
 Suggests: python3
 
 # the same commit makes the same bytes
@@ -15,7 +21,7 @@ Suggests: python3
 %global _buildhost reproducible
 %global _build_id_links none
 # as in the .deb
-%global _binary_payload w9.gzdio
+%global _binary_payload w4.gzdio
 # files stay as they are: no stripping, no compiling
 %global __os_install_post %{nil}
 

@@ -186,6 +186,7 @@ scenario_warm_sessions() { junit WarmClicksTest "clicks=$(size 50 2)"; }
 scenario_kubernetes() {
     need_packages nginx
     "$ROOT/carrel" build
+    "$ROOT/carrel" dist --image # The first run needs the network, which the cluster lacks.
     start_cluster kubernetes
     junit HelmChartTest,HelmGuideTest
 }
@@ -482,7 +483,15 @@ scenario_zip_limits() { only_long junit ZipWriterTest; }
 # ---- The release
 
 # Install, upgrade and purge the package on fresh Debian 12 and 13.
-scenario_package() { need_dist && script src/test/package/run "$CACHE/debian" ${small:+bookworm}; }
+scenario_package() {
+    need_dist
+    need_packages jq
+    script src/test/package/contents
+    script src/test/package/run "$CACHE/debian" ${small:+bookworm}
+}
+
+# Check the GitHub workflow with actionlint.
+scenario_workflow() { need_conda actionlint actionlint && script "$CACHE/actionlint/bin/actionlint" .github/workflows/*.yml; }
 
 # Run the commands of docs/guide/tutorial.md on a fresh Debian 12.
 scenario_tutorial() { need_dist && need_packages pebble && script src/test/package/tutorial "$CACHE/debian"; }

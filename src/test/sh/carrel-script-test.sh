@@ -54,14 +54,14 @@ fresh_home() {
     home="$box/a home"
     mkdir -p "$home/src/main" "$home/src/build" "$box/bin" "$box/jvm" "$box/elsewhere"
     cp "$project/carrel" "$home/carrel"
-    cp "$project"/src/build/*.sh "$home/src/build/"
+    cp -R "$project"/src/build/*.sh "$project/src/build/notices" "$home/src/build/"
     printf '<project>\n  <version>0.7</version>\n</project>\n' >"$home/pom.xml"
     echo one >"$home/src/main/A.java"
     touch -d '1 hour ago' "$home/pom.xml" "$home/src/main/A.java" "$home/src/main"
     cat >"$box/bin/mvn" <<END
 #!/bin/sh
 for word in "\$@"; do
-    case \$word in -DoutputDirectory=* | -Dlibraries=*)
+    case \$word in -Dlibraries=*)
         libs=\${word#*=}
         mkdir -p "\$libs"
         for lib in b a net-linux-x86_64 net-linux-aarch_64; do echo \$lib >"\$libs/\$lib.jar"; done

@@ -27,6 +27,8 @@ chmod +x "$box/jdk/bin/"*
 cp "$project/carrel" "$box/release/"
 cp "$project/examples/carrel.yaml" "$box/release/examples/"
 for file in program/carrel.jar program/lib/a.jar program/lib/more/b.jar docs/guide/install.md; do echo "$file" >"$box/release/$file"; done
+echo notices >"$box/release/THIRD-PARTY-NOTICES.txt"
+printf '{\n  "components" : [\n    {"name": "a"}\n  ]\n}\n' >"$box/release/sbom.cdx.json"
 
 make() { # version
     rm -rf "$box/made/"*
@@ -59,6 +61,10 @@ if [ -f "$rpm" ]; then
     equal 'the .rpm holds the same files' "$(dpkg-deb --fsys-tarfile "$deb" | tar -t | grep -v '/$' | cut -c2- | sort)" \
         "$(rpm -qp --qf '[%{FILEMODES:perms} %{FILENAMES}\n]' "$rpm" | grep -v ^d | cut -d' ' -f2 | sort)"
     equal 'and leaves changed settings alone' /etc/default/carrel "$(rpm -qpc "$rpm")"
+    rpm -qp --requires "$rpm" | sed -n 's/^perl(\(.*\))$/\1/p' >"$box/modules"
+    find "$project/src/main/resources" -name '*.pm' -exec basename {} .pm \; >>"$box/modules"
+    equal 'it requires each Perl module that Carrel uses' '' \
+        "$(grep -rhoE --include='*.p[lm]' '^use [A-Za-z:]+' "$project/src/main/resources" | cut -c5- | grep -vxFf "$box/modules")"
 else
     echo 'package: skipped the .rpm tests: rpmbuild is not installed'
 fi
@@ -71,6 +77,18 @@ equal 'it has the same files, except for Java' "$(dpkg-deb --fsys-tarfile "$deb"
     "$(dpkg-deb --fsys-tarfile "$arm64" | tar -t)"
 equal 'it watches that runtime for updates' 'interest-noawait /usr/lib/jvm/java-25-openjdk-arm64/lib/modules' \
     "$(dpkg-deb --info "$arm64" triggers | head -n 1)"
+
+components() { dpkg-deb --fsys-tarfile "$1" | tar -xO ./usr/lib/carrel/sbom.cdx.json | sed -n 's/.*"name": "\([^"]*\).*/\1/p' | xargs; }
+equal 'the SBOM lists Java only in a package that includes it' 'openjdk a, a' "$(components "$deb"), $(components "$arm64")"
+
+if [ -f "$box/made/carrel-chart-0.7.tgz" ]; then
+    # A system on which no known package has the command install.
+    mkdir "$box/bin"
+    printf '#!/bin/sh\n/usr/bin/dpkg-query "$@" | grep -v /bin/install\n' >"$box/bin/dpkg-query"
+    chmod +x "$box/bin/dpkg-query"
+    refusal=$(! PATH=$box/bin:$PATH "$project/src/build/package/image-base" "$box/jdk" "$box/base" 2>&1) || refusal=none
+    equal 'an incomplete image is not built' 'carrel: cannot build the image: it would lack the command install' "${refusal%%;*}"
+fi
 
 first=$(cat "$box/made/"carrel* "$arm64" | cksum)
 touch "$box/release/docs/guide/install.md"
