@@ -34,6 +34,7 @@ for word in "\$@"; do
         [ ! -f "$box/aot-breaks" ] || exit 134
         echo cache >"\${word#-XX:AOTCacheOutput=}"
         echo trained >>"$box/trained"
+        while [ -f "$box/bin/hold-training" ]; do sleep 0.05; done
         exit 0 ;;
     -XX:ArchiveClassesAtExit=*)
         echo layer >"\${word#-XX:ArchiveClassesAtExit=}"
@@ -190,6 +191,69 @@ cache_broken() {
 second_layer_broken() {
     touch "$box/layer-breaks"
     expect "[-XX:SharedArchiveFile=$home/target/carrel.aot]" "$home/carrel" up
+}
+await() { # a command that must succeed within a minute
+    tries=1200
+    until "$@"; do
+        tries=$((tries - 1))
+        [ "$tries" -gt 0 ] || { echo "never true: $*"; return 1; }
+        sleep 0.05
+    done
+}
+stub() { printf '#!/bin/sh\n%s\n' "$2" >"$box/bin/$1"; chmod +x "$box/bin/$1"; }
+trainings() { wc -l <"$box/trained" | tr -d ' '; }
+start_and_hold_training() {
+    touch "$box/bin/hold-training"
+    "$home/carrel" up >"$home/first" 2>&1 &
+    first=$!
+    await test -s "$box/trained"
+}
+start_second_and_finish() {
+    "$home/carrel" up >"$home/second" 2>&1 &
+    await grep -qs 'startup cache' "$home/second"
+    rm "$box/bin/hold-training"
+    wait
+    expect 'waiting for another process' cat "$home/second"
+    expect "carrel.aot:$home/target/carrel.jsa]" cat "$home/second"
+}
+cache_shared() {
+    start_and_hold_training
+    start_second_and_finish
+    expect "carrel.aot:$home/target/carrel.jsa]" cat "$home/first"
+    equal 1 "$(trainings)"
+}
+cache_killed() {
+    start_and_hold_training
+    kill -9 "$first"
+    [ ! -e "$home/target/carrel.aot" ]
+    start_second_and_finish
+    equal 2 "$(trainings)"
+}
+cache_lock_released() {
+    echo "flock -n '$home/target/.aot-ties.lock' echo unlocked" >>"$box/jvm/stub-25-jdk/bin/java"
+    expect unlocked "$home/carrel" up
+}
+cache_not_flushed() {
+    stub dd '/bin/dd "$@"; case $* in *conv=fsync*) exit 1 ;; esac'
+    "$home/carrel" build
+    equal '' "$(find "$home/target" -name '?*.aot*' -o -name '*.jsa*')"
+}
+cache_too_slow() {
+    stub timeout "seconds=\$3; shift 3; \"\$@\"; [ \$seconds -gt 150 ] || exit 124"
+    expect 'run: carrel build' "$home/carrel" build
+    case $("$home/carrel" up) in *.aot*) return 1 ;; esac
+    equal 1 "$(trainings)"
+    "$home/carrel" build
+    expect "carrel.aot:$home/target/carrel.jsa]" "$home/carrel" up
+    equal '' "$("$home/carrel" build 2>&1)"
+}
+cache_updated_jvm() {
+    for build in 1 2; do
+        printf 'JAVA_VERSION="25"\nJAVA_RUNTIME_VERSION="25+%s"\n' "$build" >"$box/jvm/stub-25-jdk/release"
+        touch -d '1 hour ago' "$box/jvm/stub-25-jdk/release"
+        "$home/carrel" up
+    done
+    equal 2 "$(trainings)"
 }
 is_replaced() {
     "$home/carrel" build
@@ -474,6 +538,12 @@ it 'the start cache is made once and used' cache_used
 it 'the starter of root has a start cache of its own' starter_cache_used
 it 'the start cache is made again for another JVM' cache_other_jvm
 it 'inside session never builds, and leaves the pool command alone' inside_session
+it 'nodes that start together create the cache once, and both use it' cache_shared
+it 'a killed creation of the cache is repeated after its training run has ended' cache_killed
+it 'the server does not inherit the lock of the cache' cache_lock_released
+it 'a cache that did not reach the disk is not installed' cache_not_flushed
+it 'after a training run timed out, only a build tries again, and for longer' cache_too_slow
+it 'the cache is created again after an update of Java with old file times' cache_updated_jvm
 it 'a start cache that can not be made prevents nothing' cache_broken
 it 'the base layer of the cache is used if the second layer cannot be created' second_layer_broken
 it 'the script is replaced by the program, so signals reach it' is_replaced
