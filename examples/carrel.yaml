@@ -15,7 +15,7 @@ listen: 127.0.0.1:8080
 # The users file lists who can sign in. The default is the file `users` in the same directory as this file.
 # sign-in: {file: /srv/carrel/users}
 
-# Limits for all sessions on this node together. On a machine with 1 GB, use 60% to leave enough memory for Carrel and the system.
+# Limits for all sessions on this node together.
 node: {capacity: {memory: 80%, sessions: 40}}
 
 # To run a cluster, create the cluster key with `carrel init`; see docs/guide/cluster.md.

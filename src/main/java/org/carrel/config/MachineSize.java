@@ -14,6 +14,9 @@ import org.carrel.base.MachineMemory;
 /// @param cores the number of cores, at least 1
 /// @param gpus the number of GPUs that the NVIDIA driver has detected
 public record MachineSize(String hostName, long memoryBytes, int cores, int gpus) {
+    /// What the system and Carrel need.
+    private static final long RESERVE_BYTES = 256L << 20;
+
     public MachineSize {
         require(memoryBytes > 0 && cores > 0, "the machine's memory size and core count must both be greater than 0");
         hostName = toNodeName(hostName);
@@ -31,6 +34,13 @@ public record MachineSize(String hostName, long memoryBytes, int cores, int gpus
                 MachineMemory.CURRENT.usableBytes(),
                 Runtime.getRuntime().availableProcessors(),
                 NvidiaGpus.ofThisMachine().count());
+    }
+
+    /// Returns the default memory for all sessions together. With `node.overcommit`, sessions really fill it, and a
+    /// tenth of a small machine is too little for everything else.
+    public long defaultCapacityBytes(boolean overcommits) {
+        long reserve = overcommits ? Math.min(RESERVE_BYTES, memoryBytes / 4) : 0;
+        return Math.min(memoryBytes / 10 * 9, memoryBytes - reserve);
     }
 
     private static String firstLine(Path file) {

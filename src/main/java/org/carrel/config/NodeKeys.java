@@ -57,7 +57,7 @@ final class NodeKeys {
     static final Setting<Void> CAPACITY =
             NODE.declare("capacity", section()).help("The resources that are available to sessions.");
     static final Setting<String> MEMORY = CAPACITY.declare("memory", text())
-            .describeDefault("`90%`")
+            .describeDefault("`90%`, or less on a [small machine](install.md#run-on-a-small-machine)")
             .help("The total memory available to sessions. Give either a percentage of the machine's memory, or"
                     + " a size of at least `64M`. With `node.overcommit`, a tenth of the machine's memory, up to 512"
                     + " MiB, is always left to Carrel and the system.");

@@ -216,7 +216,7 @@ public final class SettingsReader {
         boolean overcommits = node.find(NodeKeys.OVERCOMMIT).orElse(NodeKeys.OVERCOMMIT.defaultIn(defaults));
         Capacity capacity = EngineReader.select(node, NodeKeys.ENGINE, schema.engines())
                 .map(engine -> engineCapacity(limits, engine.name()))
-                .orElseGet(() -> machineCapacity(limits).withOvercommit(overcommits));
+                .orElseGet(() -> machineCapacity(limits, overcommits));
         limits.rejectUnknownKeys();
         Map<String, String> labels = LabelsReader.read(node, NodeKeys.LABELS);
         if (node.isPresentButEmpty(NodeKeys.ROLES))
@@ -232,12 +232,12 @@ public final class SettingsReader {
                 name, roles.contains(Role.AGENT) ? capacity : capacity.withSessions(0), labels, roles, docker);
     }
 
-    private Capacity machineCapacity(SectionReader capacity) {
+    private Capacity machineCapacity(SectionReader capacity, boolean overcommits) {
         long memory = capacity.value(
                         NodeKeys.MEMORY,
                         word -> Quantities.bounded(
                                 Quantities.bytesOf(word, machine.memoryBytes()), 64L << 20, Long.MAX_VALUE, word))
-                .orElse(machine.memoryBytes() / 10 * 9);
+                .orElse(machine.defaultCapacityBytes(overcommits));
         int cpu = capacity.find(NodeKeys.CPU).orElse(machine.cores() * 1000);
         int gpus = capacity.find(NodeKeys.GPUS).orElse(machine.gpus());
         int sessions = capacity.get(NodeKeys.SESSIONS);
@@ -246,7 +246,7 @@ public final class SettingsReader {
             capacity.warning(
                     NodeKeys.MEMORY,
                     "is more than this machine has (" + Quantities.format(machine.memoryBytes() >> 20 << 20) + ")");
-        return new Capacity(new Resources(cpu, memory, gpus), sessions, starts);
+        return new Capacity(new Resources(cpu, memory, gpus), sessions, starts).withOvercommit(overcommits);
     }
 
     private static Capacity engineCapacity(SectionReader capacity, String engine) {
@@ -356,7 +356,8 @@ public final class SettingsReader {
                     reader.read(id.get(), app.get(), base, InferredSettings.NONE)
                             .ifPresent(read -> {
                                 if (!read.runsOnEngine() && capacity.engine().isEmpty())
-                                    warnIfOverCapacity(app.get(), read.demand(), capacity);
+                                    warnIfOverCapacity(
+                                            app.get(), capacity.fitted(read.demand(), read.guarantees()), capacity);
                                 apps.add(read);
                             });
             }

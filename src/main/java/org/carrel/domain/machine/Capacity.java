@@ -10,9 +10,12 @@ import java.util.Optional;
 /// @param starts the maximum number of sessions that start concurrently, at least 1. Further sessions are queued
 /// @param engine the engine that runs the node's sessions, if any. The engine allocates CPU, memory and GPUs, so the
 ///     node offers none and counts only sessions
-/// @param overcommits the setting `node.overcommit`, which other nodes do not learn. Where the machine supports it,
+/// @param overcommits the setting `node.overcommit`. Where the machine supports it,
 ///     sessions are then admitted by their measured use, and idle sessions sleep
 public record Capacity(Resources total, int sessions, int starts, Optional<String> engine, boolean overcommits) {
+    /// A smaller node would accept sessions only to kill them.
+    private static final long MIN_FITTED_BYTES = 256L << 20;
+
     public Capacity {
         require(sessions >= 0, "the session limit cannot be negative");
         require(starts >= 1, "the limit on concurrent session starts must be at least 1");
@@ -41,6 +44,13 @@ public record Capacity(Resources total, int sessions, int starts, Optional<Strin
 
     public Capacity withOvercommit(boolean isOn) {
         return new Capacity(total, sessions, starts, engine, isOn);
+    }
+
+    /// Returns a session's demand on this node. Memory that is not guaranteed is only a default, so a small node lowers
+    /// it to what the node has (ADR 128).
+    public Resources fitted(Resources demand, Guarantees guarantees) {
+        if (!overcommits || guarantees.memory() || total.memoryBytes() < MIN_FITTED_BYTES) return demand;
+        return new Resources(demand.cpuMillis(), Math.min(demand.memoryBytes(), total.memoryBytes()), demand.gpus());
     }
 
     /// Returns the part of a session's demand that counts against this capacity.

@@ -24,9 +24,10 @@ public record NodeLoad(
 
     /// Returns what this node charges for a new session of the app.
     public Resources charge(AppId app, Resources demand, Guarantees guarantees) {
+        Resources fitted = capacity.fitted(demand, guarantees);
         return overcommit
-                .map(it -> it.estimates().charge(app, demand, guarantees))
-                .orElse(demand);
+                .map(it -> it.estimates().charge(app, fitted, guarantees))
+                .orElse(fitted);
     }
 
     public Resources charge(App app) {
@@ -67,8 +68,9 @@ public record NodeLoad(
     }
 
     /// Returns whether a session with this demand would fit if the node were empty.
-    public boolean fitsWhenEmpty(Resources demand) {
-        return capacity.sessions() > 0 && capacity.counted(demand).fitsIn(capacity.total());
+    public boolean fitsWhenEmpty(Resources demand, Guarantees guarantees) {
+        return capacity.sessions() > 0
+                && capacity.counted(capacity.fitted(demand, guarantees)).fitsIn(capacity.total());
     }
 
     /// Returns the load after adding one session with this demand.

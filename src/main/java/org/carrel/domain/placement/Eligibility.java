@@ -40,7 +40,7 @@ public final class Eligibility {
                         "does not have the label {label}={value}",
                         label.getKey(),
                         label.getValue()));
-        if (!knownNode.load().fitsWhenEmpty(placementRequest.demand()))
+        if (!knownNode.load().fitsWhenEmpty(placementRequest.demand(), placementRequest.guarantees()))
             return Optional.of(Message.of("server.too-small", "is too small for this app"));
         return Optional.empty();
     }

@@ -98,7 +98,8 @@ final class NodeGossip {
             @Nullable Integer gpus,
             @Nullable String commit,
             @Nullable String engine,
-            @Nullable List<String> incompleteApps) {}
+            @Nullable List<String> incompleteApps,
+            @Nullable Boolean overcommits) {}
 
     /// A node's resource usage.
     /// @param beat the heartbeat's sequence number at the time of measurement. It keeps increasing, so that other
@@ -216,7 +217,8 @@ final class NodeGossip {
                 facts.capacity().total().gpus(),
                 version.commit(),
                 facts.capacity().engine().orElse(null),
-                details.incompleteApps().stream().map(AppId::value).sorted().toList());
+                details.incompleteApps().stream().map(AppId::value).sorted().toList(),
+                facts.capacity().overcommits() ? true : null);
     }
 
     /// Treats a count that older nodes do not report as zero.
@@ -315,7 +317,8 @@ final class NodeGossip {
                         new Resources(about.cpuMillis(), about.memoryBytes(), orZero(about.gpus())),
                         about.maxSessions(),
                         about.starts(),
-                        Optional.ofNullable(about.engine())),
+                        Optional.ofNullable(about.engine()),
+                        Boolean.TRUE.equals(about.overcommits())),
                 new Resources(load.cpuMillis(), load.memoryBytes(), orZero(load.gpus())),
                 load.sessions(),
                 load.starting(),

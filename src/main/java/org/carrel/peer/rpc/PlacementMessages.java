@@ -357,7 +357,8 @@ final class PlacementMessages {
             @Nullable Integer gpus,
             @Nullable Integer committedGpus,
             @Nullable String engine,
-            @Nullable OvercommitJson overcommit) {
+            @Nullable OvercommitJson overcommit,
+            @Nullable Boolean overcommits) {
         static LoadJson of(NodeLoad load) {
             return new LoadJson(
                     load.capacity().total().cpuMillis(),
@@ -372,7 +373,8 @@ final class PlacementMessages {
                     NodeMessageCodec.zeroToNull(load.capacity().total().gpus()),
                     NodeMessageCodec.zeroToNull(load.committed().gpus()),
                     load.capacity().engine().orElse(null),
-                    OvercommitJson.of(load.overcommit()));
+                    OvercommitJson.of(load.overcommit()),
+                    load.capacity().overcommits() ? true : null);
         }
 
         NodeLoad load() {
@@ -381,7 +383,8 @@ final class PlacementMessages {
                             new Resources(cpuMillis, memoryBytes, NodeMessageCodec.nullToZero(gpus)),
                             places,
                             starts,
-                            Optional.ofNullable(engine)),
+                            Optional.ofNullable(engine),
+                            Boolean.TRUE.equals(overcommits)),
                     new Resources(committedCpuMillis, committedMemoryBytes, NodeMessageCodec.nullToZero(committedGpus)),
                     live,
                     starting,

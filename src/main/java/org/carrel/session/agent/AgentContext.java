@@ -91,9 +91,10 @@ record AgentContext(
                         .isPresent();
     }
 
-    /// Returns the app with the guarantees that this node gives to its sessions.
+    /// Returns the app with the demand and the guarantees that this node gives to its sessions.
     App withLocalGuarantees(App app) {
-        return isCapped(app) ? app : app.withLaunching(app.launching().with(Guarantees.ALL));
+        App fitted = app.withDemand(settings.capacity().fitted(app.demand(), app.guarantees()));
+        return isCapped(app) ? fitted : fitted.withLaunching(app.launching().with(Guarantees.ALL));
     }
 
     /// Returns the headers that must currently be added to every request to the session.

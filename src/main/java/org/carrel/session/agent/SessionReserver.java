@@ -165,8 +165,7 @@ record SessionReserver(
     /// A query names the app's demand. Only this node knows what it would charge, whatever the sender's version.
     private NodeEvent.Query withCharge(NodeEvent.Query query, App app) {
         NodeLoad load = viewPublisher.current().nodes().getFirst().load();
-        return query.withDemand(
-                load.charge(agentContext.withLocalGuarantees(app).withDemand(query.demand())));
+        return query.withDemand(load.charge(agentContext.withLocalGuarantees(app.withDemand(query.demand()))));
     }
 
     /// A problem ends the placement at once, whereas a lack of capacity would make it wait.

@@ -25,7 +25,6 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.AppReadiness;
 import org.carrel.domain.placement.Eligibility;
 import org.carrel.domain.placement.ExpectedWait;
@@ -330,8 +329,9 @@ public final class Placements implements Starts, AutoCloseable {
         List<KnownNode> members = nodeTracker.current().members().stream()
                 .filter(it -> it.mayHaveEngine(app.engine()))
                 .toList();
-        return members.stream().anyMatch(it -> it.load().fitsWhenEmpty(Resources.NONE))
-                && members.stream().allMatch(it -> it.isUp() && !it.load().fitsWhenEmpty(app.demand()));
+        return members.stream().anyMatch(it -> it.load().capacity().sessions() > 0)
+                && members.stream()
+                        .allMatch(it -> it.isUp() && !it.load().fitsWhenEmpty(app.demand(), app.guarantees()));
     }
 
     private long countOpen(Owner user) {

@@ -62,6 +62,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private static final int MAX_KILL_INTERVAL_SECONDS = 3600;
     private static final int DEFAULT_NODES = 3;
+    private static final long MIN_CLUSTER_MEMORY_BYTES = 3L << 29;
 
     @Option(
             names = "--port",
@@ -95,7 +96,7 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             description = "Number of cluster nodes to run on this machine, from"
-                    + " 1 to 5 (default: 3 as root, otherwise 1).")
+                    + " 1 to 5 (default: 3 as root with at least 1.5 GiB of memory, otherwise 1).")
     private @Nullable Integer nodes;
 
     @Option(
@@ -238,9 +239,11 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /// Returns the default number of nodes: three for root, and otherwise one. Several nodes need a cluster key,
-    /// and only root can hide that key from sessions.
+    /// and only root can hide that key from sessions. On a small machine, they would leave no memory for sessions.
     private static int defaultNodes() throws IOException {
-        return Privileges.isRoot() ? DEFAULT_NODES : 1;
+        return Privileges.isRoot() && MachineSize.detect().memoryBytes() >= MIN_CLUSTER_MEMORY_BYTES
+                ? DEFAULT_NODES
+                : 1;
     }
 
     /// Returns the command-line arguments shared by all nodes of this demo.

@@ -152,7 +152,7 @@ public record DemoSettings(Settings settings, String password) {
                                         // one core.
                                         new Resources(
                                                 Math.max(1000, machine.cores() * 1000 / node.nodeCount()),
-                                                machine.memoryBytes() / 10 * 9 / node.nodeCount()),
+                                                machine.defaultCapacityBytes(true) / node.nodeCount()),
                                         100,
                                         Math.max(1, machine.cores() / node.nodeCount()))
                                 .withOvercommit(true)),

@@ -109,7 +109,7 @@ class NodeGossipTest {
                 N2,
                 FACTS.version(),
                 NOW,
-                FACTS.capacity(),
+                FACTS.capacity().withOvercommit(true),
                 new Resources(mib, (long) mib << 20),
                 3,
                 0,

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests admission on a node that has room for one session's demand, or for the use of three sessions.
 class UseMeterTest {
@@ -99,6 +101,17 @@ class UseMeterTest {
         swap.canCap = true;
         restart();
         assertThat(facts().committed().memoryBytes()).isEqualTo(400 * MIB);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_small_node_lowers_a_demand_that_is_not_guaranteed(boolean canCap) throws Exception {
+        swap.canCap = canCap;
+        fixture.capacity = fixture.capacity.withMemory(300 * MIB);
+        restart();
+        SessionId id = start("ada");
+        assertThat(agent.current().session(id).orElseThrow().demand().memoryBytes())
+                .isEqualTo(300 * MIB);
     }
 
     @Test
