@@ -88,7 +88,7 @@ class RootCodeTest {
     @Test
     void only_the_listed_classes_of_the_starter_name_an_interpreter() {
         assertThat(starter.interpreterCallers).containsExactlyInAnyOrder("""
-            AsideDirectories FileWorkerProcess FolderFiles LocalCgroupWriter PamSession PasswdOverlay PerlScript
+            AsideDirectories FileWorkerProcess FolderFiles LaunchTrial LocalCgroupWriter PamSession PasswdOverlay PerlScript
             RSessions ReplicaDirectory RsyncReplicas Spawn StaleDirectoryCleaner StarterCommand StorageTrial
             SystemAccounts TerminalCommands TmpfsMounts UidCleanup UserFileDeleter
             """.split("\\s"));

@@ -196,7 +196,7 @@ public record Configuration(
     }
 
     /// Returns the path of the settings file as the user wrote it.
-    String name() {
+    public String name() {
         return file.orElseGet(defaultPaths::settingsFile).toString();
     }
 }

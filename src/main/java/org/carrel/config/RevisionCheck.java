@@ -25,7 +25,7 @@ final class RevisionCheck {
     }
 
     /// @return the summary of the effective settings, or empty if no revision is in use
-    Optional<String> run(Settings ownSettings, List<String> engineSummary) {
+    Optional<String> run(Settings ownSettings, List<String> trialSummary) {
         // Errors in the file's shared settings do not stop the server, but they would stop `carrel apply`.
         findings.addAll(
                 own.load(false, new SettingsReport.Collector()).report().without(SettingsReader::isAboutPlainHttp));
@@ -35,7 +35,7 @@ final class RevisionCheck {
             for (Alert alert : NodeRevisions.alerts(new RevisionFiles(ownSettings).read(), new SettingsDigests(own)))
                 findings.warning(where, alert.what() + "; " + alert.next());
             Configuration effective = new RevisionStartup(own, ownSettings).current();
-            return effective.revision().flatMap(revision -> check(effective, revision, engineSummary));
+            return effective.revision().flatMap(revision -> check(effective, revision, trialSummary));
         } catch (IOException unreadable) {
             findings.warning(where, "could not read the revision in use, so only this file was checked: " + unreadable);
             return Optional.empty();
@@ -49,7 +49,7 @@ final class RevisionCheck {
         return earlier.plus(findings.report().without(finding -> seen.contains(finding.message())));
     }
 
-    private Optional<String> check(Configuration effective, Revision revision, List<String> engineSummary) {
+    private Optional<String> check(Configuration effective, Revision revision, List<String> trialSummary) {
         Configuration.Loaded loaded = effective.loadWithStartupFile();
         findings.addAll(loaded.report());
         if (!(loaded instanceof Configuration.Loaded.Usable(var settings, var _))) return Optional.empty();
@@ -62,7 +62,6 @@ final class RevisionCheck {
         for (SettingsSection<?> section : own.schema().sections())
             section.warnings(settings, checks).forEach(warning -> findings.warning(where, warning));
         return Optional.of("  uses " + revision + " of the cluster's settings and apps\n"
-                + SettingsCheck.summary(
-                        settings, own.schema(), SettingsCheck.apps(settings, effective), engineSummary));
+                + SettingsCheck.summary(settings, own.schema(), SettingsCheck.apps(settings, effective), trialSummary));
     }
 }

@@ -34,7 +34,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 
-/// Implements `carrel check [FILE]`, which validates and summarizes the settings without starting anything.
+/// Implements `carrel check [FILE]`, which validates and summarizes the settings without starting the server.
 public final class SettingsCheck {
     private static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(14);
     private static final String PROXY_SUMMARY =
@@ -117,6 +117,12 @@ public final class SettingsCheck {
         /// @return the lines for the summary
         List<String> tryEngine(Settings settings, List<App> apps, SettingsReport.Collector findings);
 
+        /// Tries sessions on this machine, if the node runs any, and reports what is missing.
+        /// @return the lines for the summary
+        default List<String> trySessions(Settings settings, List<App> apps, SettingsReport.Collector findings) {
+            return List.of();
+        }
+
         /// Gives up root privileges, if the process has them, before a revision is read.
         default void dropPrivileges() throws IOException {}
     }
@@ -155,7 +161,8 @@ public final class SettingsCheck {
                     .filter(app -> app.engine().equals(settings.node().engine()))
                     .toList();
             warnOfOtherEngines(settings, apps, where, more);
-            List<String> engineSummary = checks.tryEngine(settings, ownApps, more);
+            List<String> trialSummary = new ArrayList<>(checks.tryEngine(settings, ownApps, more));
+            trialSummary.addAll(checks.trySessions(settings, apps, more));
             for (App app : ownApps)
                 checks.startProblem(app)
                         .filter(reason -> app.source().isEmpty()) // The app's source has not been fetched yet.
@@ -176,10 +183,10 @@ public final class SettingsCheck {
             for (SettingsSection<?> section : configuration.schema().sections())
                 section.warnings(settings, checks).forEach(warning -> more.warning(where, warning));
             report = report.plus(more.report());
-            summary = summary(settings, configuration.schema(), apps, engineSummary);
+            summary = summary(settings, configuration.schema(), apps, trialSummary);
             if (new RevisionFiles(settings).exist()) {
                 RevisionCheck revision = new RevisionCheck(configuration, checks, report);
-                summary = revision.run(settings, engineSummary).orElse(summary);
+                summary = revision.run(settings, trialSummary).orElse(summary);
                 report = revision.report();
             }
             summary += OvercommitCheck.summary(
@@ -379,7 +386,7 @@ public final class SettingsCheck {
                 + capacity.total().cpuMillis() / 1000.0 + " cores";
     }
 
-    static String summary(Settings settings, SettingsSchema schema, List<App> apps, List<String> engineSummary) {
+    static String summary(Settings settings, SettingsSchema schema, List<App> apps, List<String> trialSummary) {
         String origins = settings.http()
                 .contentDomain()
                 .map(domain -> "each session has its own host name under *." + domain)
@@ -389,7 +396,7 @@ public final class SettingsCheck {
                 + origins + "\n  node " + settings.node().name() + " "
                 + describe(settings.node().capacity()) + " for at most "
                 + settings.node().capacity().sessions() + " sessions"
-                + engineSummary.stream().map(line -> "\n    " + line).collect(Collectors.joining()) + "\n  apps: "
+                + trialSummary.stream().map(line -> "\n    " + line).collect(Collectors.joining()) + "\n  apps: "
                 + Stream.concat(
                                 apps.stream()
                                         .map(app -> app.id() + " (" + app.kind()

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests that the process listening on a session's socket must belong to the session's user. That user can put any file
 /// at the socket's path.
 class ForeignSocketTest {
-    private static final int ADAS_UID = 79_998;
+    private static final int ADAS_UID = 79_999;
 
     @TempDir
     Path temporary;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisabledIfSystemProperty(named = "carrel.nio", matches = "true")
 class LocalListenerTest {
-    private static final int OTHER_UID = 79_998;
+    private static final int OTHER_UID = 79_999;
 
     @TempDir
     Path directory;

@@ -52,6 +52,16 @@ public final class Logging {
             configure(context, format, level(System.getenv()));
     }
 
+    /// Logs only warnings and errors until the result is closed, unless the environment sets a level.
+    public static AutoCloseable hideInfo() {
+        if (System.getenv(LEVEL_VARIABLE) != null
+                || !(LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root))
+            return () -> {};
+        Level before = root.getLevel();
+        root.setLevel(Level.WARN);
+        return () -> root.setLevel(before);
+    }
+
     /// Redirects the log to a file, so that the terminal shows only user-facing output and errors. `System.err` is
     /// also redirected, because it carries the privileged starter's log.
     /// @param file the file to append to. If it already exceeds 10 MiB, it is deleted first

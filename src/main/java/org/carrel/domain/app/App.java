@@ -167,6 +167,10 @@ public record App(
         return neverIdle().copy(draft -> draft.service = Optional.of(other));
     }
 
+    public App withoutService() {
+        return copy(draft -> draft.service = Optional.empty());
+    }
+
     public App attachedTo(Attachment other) {
         return copy(draft -> draft.attachment = Optional.of(other));
     }

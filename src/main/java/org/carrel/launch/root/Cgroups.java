@@ -100,6 +100,15 @@ public final class Cgroups {
                 SystemdScopes.Machine.current());
     }
 
+    /// Uses only systemd's scopes, which vanish with their processes. Without systemd, limits would need lasting
+    /// changes to the machine's cgroups.
+    static Cgroups transientOnly() throws IOException {
+        boolean hasScopes = isUnified(Path.of("/sys/fs/cgroup"))
+                && SystemdScopes.isBootedWithSystemd(
+                        SystemdScopes.Machine.current().run());
+        return hasScopes && problemOnThisMachine().isEmpty() ? ofThisMachine() : none();
+    }
+
     /// Returns the reason why memory limits cannot be enforced on this machine, if any. The check creates no
     /// cgroups.
     public static Optional<String> problemOnThisMachine() throws IOException {

@@ -24,6 +24,8 @@ final class FileWorkerProcess {
 
     private final UserProgram program;
     private volatile long lastActivityNanos = System.nanoTime();
+    /// The standard error of a worker that ended without any output. A running worker reports failures as frames.
+    private volatile String startError = "";
 
     private FileWorkerProcess(UserProgram program) {
         this.program = program;
@@ -53,7 +55,7 @@ final class FileWorkerProcess {
         Threads.startDaemon("files-in", () -> feed(from));
         Thread output = Threads.startDaemon("files-out", () -> {
             try (program) {
-                copy(program.output(), to);
+                if (!copy(program.output(), to)) startError = program.errorOutput();
             } catch (IOException canceled) {
                 // The caller no longer wants the output.
             } finally {
@@ -64,6 +66,9 @@ final class FileWorkerProcess {
             while (!output.join(EXIT_GRACE_PERIOD))
                 if (System.nanoTime() - lastActivityNanos > FileWorkers.IDLE_TIMEOUT.toNanos())
                     throw new IOException("the file operation made no progress");
+            if (!startError.isEmpty())
+                throw new IOException("could not start the file worker (" + startError
+                        + "); an administrator must make sure that Perl and its standard modules are installed");
         } finally {
             program.killAfter(Duration.ZERO);
         }
@@ -78,12 +83,16 @@ final class FileWorkerProcess {
         program.killAfter(EXIT_GRACE_PERIOD);
     }
 
-    private void copy(InputStream from, OutputStream to) throws IOException {
+    /// @return false if there was nothing to copy
+    private boolean copy(InputStream from, OutputStream to) throws IOException {
+        boolean hasCopied = false;
         byte[] bytes = new byte[64 << 10];
         for (int read = from.read(bytes); read >= 0; read = from.read(bytes)) {
             to.write(bytes, 0, read);
             to.flush();
             lastActivityNanos = System.nanoTime();
+            hasCopied = true;
         }
+        return hasCopied;
     }
 }

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -37,6 +38,9 @@ public final class Uids {
 
     public static final int LAST = 79_999;
 
+    /// `carrel check` uses the uids from here to `LAST`, so they are assigned only if no other uid is left.
+    static final int FIRST_FOR_TRIALS = LAST - 15;
+
     /// The name of the file, either in the state directory or next to shared homes.
     static final String FILE = "uids";
     /// The name of a node's copy of the shared file, in the state directory.
@@ -47,6 +51,7 @@ public final class Uids {
     private final Path file;
     private final Optional<Path> copy;
     private final Homes homes;
+    private final OptionalInt trialUid;
     /// The cached assignments. The map is replaced and never modified.
     private volatile Map<Owner, Integer> uids = Map.of();
     private volatile FileTime readAt = FileTime.fromMillis(0);
@@ -73,6 +78,11 @@ public final class Uids {
     /// @param copy where to keep a local copy of `file`. The original may be on a file server that is unavailable
     ///     when Carrel starts.
     Uids(Path file, Optional<Path> copy, Homes homes) {
+        this(file, copy, homes, OptionalInt.empty());
+    }
+
+    private Uids(Path file, Optional<Path> copy, Homes homes, OptionalInt trialUid) {
+        this.trialUid = trialUid;
         this.file = file;
         this.copy = copy;
         this.homes = homes;
@@ -82,6 +92,19 @@ public final class Uids {
         Path state = directories.state();
         Optional<Path> copy = file.equals(state.resolve(FILE)) ? Optional.empty() : Optional.of(state.resolve(COPY));
         return new Uids(file, copy, new UidsOnDisk(directories, file));
+    }
+
+    /// Gives every owner the same uid. An empty file would instead hand out the uids of the node's real users.
+    static Uids forTrial(Path file, int uid) {
+        return new Uids(file, Optional.empty(), Map::of, OptionalInt.of(uid));
+    }
+
+    /// Returns the uids that a node knows to be assigned, without accessing a file server.
+    static Set<Integer> assignedLocally(Path state) throws IOException {
+        Set<Integer> assigned = new HashSet<>();
+        for (Path file : Set.of(state.resolve(FILE), state.resolve(COPY)))
+            if (Files.exists(file)) assigned.addAll(read(file).values());
+        return assigned;
     }
 
     Path file() {
@@ -224,6 +247,7 @@ public final class Uids {
     /// Returns the user's uid, assigning a new one if necessary.
     /// @throws IOException if the assignment cannot be saved or all uids are in use
     synchronized int of(Owner user) throws IOException {
+        if (trialUid.isPresent()) return trialUid.getAsInt();
         Integer known = uids.get(user);
         if (known != null) return known;
         return locked(() -> {
@@ -323,9 +347,10 @@ public final class Uids {
     /// @param isVisitor whether the uid is for an anonymous visitor
     private static int findFreeUid(Set<Integer> taken, boolean isVisitor) throws IOException {
         int all = LAST - FIRST + 1;
-        int first = isVisitor ? all / 2 + ThreadLocalRandom.current().nextInt(all / 2) : 0;
+        int preferred = FIRST_FOR_TRIALS - FIRST;
+        int first = isVisitor ? ThreadLocalRandom.current().nextInt(all / 2, preferred) : 0;
         for (int i = 0; i < all; i++) {
-            int uid = FIRST + (first + i) % all;
+            int uid = FIRST + (i < preferred ? (first + i) % preferred : i);
             if (!taken.contains(uid) && SystemAccounts.of(uid).isEmpty()) return uid;
         }
         throw new IOException("all uids from " + FIRST + " to " + LAST + " are in use");

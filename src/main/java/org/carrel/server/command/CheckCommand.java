@@ -63,9 +63,9 @@ import picocli.CommandLine.Parameters;
 /// machine.
 @Command(
         name = "check",
-        description = "Check the settings without starting Carrel. The exit"
-                + " status is 1 if the settings contain an error.",
-        footer = {"", "Example:", "  carrel check /etc/carrel/carrel.yaml"})
+        description = "Check the settings and run a trial session, without starting Carrel. The exit"
+                + " status is 1 if the settings contain an error or sessions cannot start.",
+        footer = {"", "Example:", "  carrel check /etc/carrel/carrel.yaml", "  carrel check --start faithful"})
 public final class CheckCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
@@ -92,6 +92,13 @@ public final class CheckCommand implements Callable<Integer> {
                     + " of this user. The exit status is 1 if the user is not found.")
     private @Nullable String user;
 
+    @Option(
+            names = "--start",
+            paramLabel = "APP",
+            description = "Also start this app once with an empty home directory, and stop it"
+                    + " when it responds. The exit status is 1 if the app does not start.")
+    private @Nullable String start;
+
     private final FeatureSet features;
 
     public CheckCommand(FeatureSet features) {
@@ -104,6 +111,9 @@ public final class CheckCommand implements Callable<Integer> {
         if (file != null && config != null)
             throw new CommandLine.ParameterException(
                     new CommandLine(this), "Specify the settings file either as an argument or with --config.");
+        if (start != null && (schema || user != null))
+            throw new CommandLine.ParameterException(
+                    new CommandLine(this), "--start cannot be combined with --schema or --user.");
         if (schema) {
             System.out.println(
                     Json.pretty(JsonSchemaWriter.schemaOf(features.schema().topLevel())));
@@ -218,6 +228,12 @@ public final class CheckCommand implements Callable<Integer> {
             @Override
             public Optional<String> pamProblem(String service) {
                 return ProcessLauncher.pamProblem(service);
+            }
+
+            @Override
+            public List<String> trySessions(Settings loaded, List<App> apps, SettingsReport.Collector findings) {
+                return new SessionTrials(loaded, kinds, SourcePosition.of(configuration.name()), findings)
+                        .run(apps, Optional.ofNullable(start));
             }
 
             @Override

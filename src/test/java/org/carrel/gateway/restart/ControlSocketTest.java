@@ -38,7 +38,7 @@ class ControlSocketTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Me ME = new Me(812, 1000, "0.4", List.of("up"), "/srv", Map.of());
     private static final int SERVED_AT_ONCE = 4;
-    private static final int OTHER_UID = 79_998;
+    private static final int OTHER_UID = 79_999;
 
     @TempDir
     Path directory;

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,10 +28,15 @@ import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 import org.carrel.main.Features;
+import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.ProgramJar;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class CheckCommandTest {
@@ -47,6 +54,7 @@ class CheckCommandTest {
     private int exit;
 
     private String check(String settings, String... more) throws Exception {
+        Files.setAttribute(directory, "unix:mode", 0711); // The user of Carrel must reach the users file.
         Path users = directory.resolve("users");
         if (Files.notExists(users)) Files.writeString(users, "");
         Path file = Files.writeString(directory.resolve("carrel.yaml"), settings);
@@ -88,6 +96,67 @@ class CheckCommandTest {
         assertThat(schema.at("/properties/backup/properties/keep/default").asInt())
                 .isEqualTo(14);
         assertThat(exit).isZero();
+    }
+
+    @Test
+    void runs_a_trial_session_without_creating_the_nodes_directories() throws Exception {
+        assertThat(check("{state-directory: state, run-directory: run}"))
+                .contains("ran a trial session")
+                .doesNotContain("My files", "home directories");
+        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("carrel.yaml", "users");
+    }
+
+    @Test
+    void a_gateway_tries_no_session() throws Exception {
+        String settings = "{node: {roles: [gateway]}, apps: {a: {kind: web, command: [sh, '{socket}']}}}";
+        assertThat(check(settings)).contains("0 errors").doesNotContain("trial session");
+        assertThat(check(settings, "--start", "a")).contains("error: --start cannot try a", "carrel start a");
+    }
+
+    @Test
+    void an_unknown_app_cannot_be_started() throws Exception {
+        assertThat(check("log: plain", "--start", "a")).contains("it is not in this settings file");
+        assertThat(exit).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"users: [ada]", "service: true"})
+    void shows_the_log_of_an_app_that_does_not_start(String setting) throws Exception {
+        String apps = "apps: {a: {kind: web, %s, command: [sh, -c, 'echo no database; exit 3', '{socket}']}}";
+        assertThat(check(apps.formatted(setting), "--start", "a"))
+                .contains("error: apps.a did not start", "\n    no database\n");
+        assertThat(exit).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void a_signaled_check_cleans_up_and_a_killed_one_leaves_that_to_the_next(boolean isKilled) throws Exception {
+        check("apps: {a: {kind: web, command: [sh, -c, 'exec tail -F $TMPDIR/none', '{socket}']}}");
+        List<String> command = new ArrayList<>(ProgramJar.command());
+        command.addAll(List.of("check", directory.resolve("carrel.yaml").toString(), "--start", "a"));
+        Process check = new ProcessBuilder(command).start();
+        try {
+            Await.until("the app runs", () -> findTail(check).isPresent());
+            ProcessHandle app = findTail(check).orElseThrow();
+            Path temporary = Path.of(app.info().arguments().orElseThrow()[1]).resolveSibling("");
+            assertThat(temporary).exists();
+
+            if (isKilled) check.destroyForcibly();
+            else check.destroy();
+            check.waitFor();
+            if (isKilled) check("log: plain");
+
+            Await.until("nothing is left", () -> app.info().command().isEmpty() && Files.notExists(temporary));
+        } finally {
+            check.destroy();
+        }
+    }
+
+    private static Optional<ProcessHandle> findTail(Process check) {
+        return check.descendants()
+                .filter(it -> it.info().command().orElse("").endsWith("/tail"))
+                .findAny();
     }
 
     @Test
@@ -167,7 +236,6 @@ class CheckCommandTest {
     void reports_app_files_that_only_root_can_read() throws Exception {
         Path app = Files.createDirectories(directory.resolve("apps/mine"));
         Files.writeString(app.resolve("carrel.yaml"), "kind: web\ncommand: [sh, \"{port}\"]\n");
-        Files.setAttribute(directory, "unix:mode", 0711);
         Files.setAttribute(app, "unix:mode", 0700);
         assertThat(check("log: plain\n"))
                 .contains("apps.mine cannot be started on this node: ")

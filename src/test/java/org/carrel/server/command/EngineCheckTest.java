@@ -38,7 +38,7 @@ class EngineCheckTest {
                         "the scheduler responds",
                         "a (shiny on batch)",
                         "publishing needs a plain node")
-                .doesNotContain("apps.a", "memory");
+                .doesNotContain("apps.a", "memory", "trial session");
     }
 
     @Test
