@@ -46,14 +46,17 @@ record RRepositories(Optional<String> override, String codename) {
         return new RPackage.Repositories(List.copyOf(addresses));
     }
 
-    /// Expands a Posit Package Manager URL into two URLs: first the binary repository for this machine, then the
-    /// source repository. If the given URL names the publisher's platform, that part is ignored.
+    /// Expands a Posit Package Manager URL into the binary repositories for this machine, followed by the source
+    /// repository. The publisher's platform is ignored, unless it is `manylinux`, which is not tied to a
+    /// distribution.
     private Stream<String> binariesFirst(String address) {
         Matcher managed = POSIT_REPOSITORY.matcher(address);
         if (!managed.matches()) return Stream.of(address);
-        String sources = managed.group(1) + "/" + managed.group(3);
-        return codename.isEmpty()
-                ? Stream.of(sources)
-                : Stream.of(managed.group(1) + "/__linux__/" + codename + "/" + managed.group(3), sources);
+        List<String> platforms = new ArrayList<>();
+        if (!codename.isEmpty()) platforms.add("/__linux__/" + codename);
+        String named = managed.group(2);
+        if (named != null && named.startsWith("/__linux__/manylinux")) platforms.add(named);
+        platforms.add("");
+        return platforms.stream().map(platform -> managed.group(1) + platform + "/" + managed.group(3));
     }
 }

@@ -22,6 +22,18 @@ class BundleReadingTest {
     Path top;
 
     @Test
+    void portable_binaries_come_before_the_sources() {
+        String portable = "https://p.example/cran/__linux__/manylinux_2_28/latest";
+        String sources = "https://p.example/cran/latest";
+        assertThat(new RRepositories(Optional.empty(), "").of(List.of(portable)).addresses())
+                .containsExactly(portable, sources);
+        assertThat(new RRepositories(Optional.empty(), "noble")
+                        .of(List.of(portable))
+                        .addresses())
+                .containsExactly("https://p.example/cran/__linux__/noble/latest", portable, sources);
+    }
+
+    @Test
     void manifest_packages_prefer_the_binary_repository_for_this_system() throws Exception {
         RPackage it = lock(SHINY + """
                 , 'packages': {'a': {'Source': 'CRAN', 'Repository': 'https://p.example/cran/__linux__/jammy/latest/',
