@@ -21,9 +21,18 @@ record Partition(String name, Map<String, String> fields, List<NodeType> nodes) 
         private static final Pattern GPUS =
                 Pattern.compile("(?:^|,)gpu:(?:([^:,(]+):)?(?:no_consume:)?(\\d{1,6})(?=$|[,(])");
 
+        /// sinfo prints zeros for a partition whose nodes are hidden or not yet created, as cloud nodes can be.
+        boolean isKnown() {
+            return size.values().getOrDefault("cpu", 0L) > 0;
+        }
+
+        /// `RealMemory` is 1 MB unless the site sets it (slurm.conf(5)).
+        boolean hasUnsetMemory() {
+            return size.values().getOrDefault("mem", 0L) == 1;
+        }
+
         boolean fits(Allocation job) {
-            // sinfo prints zeros for a partition whose nodes are hidden or not yet created, as cloud nodes can be.
-            if (size.values().getOrDefault("cpu", 0L) == 0) return true;
+            if (!isKnown()) return true;
             int gpus = GPUS.matcher(gres)
                     .results()
                     .filter(gpu -> job.gpuType().isEmpty() || job.gpuType().equalsIgnoreCase(gpu.group(1)))

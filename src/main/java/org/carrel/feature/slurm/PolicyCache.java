@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
 import org.carrel.launch.protocol.SlurmRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ final class PolicyCache implements AutoCloseable {
     private final Map<UserId, Entry> entries = new HashMap<>();
     private final ExecutorService readers = Executors.newFixedThreadPool(
             MAX_CONCURRENT_READS, Thread.ofVirtual().name("slurm-policy").factory());
+    private volatile Optional<SlurmPolicy> latest = Optional.empty();
 
     PolicyCache(SlurmRunner runner, InstantSource time) {
         this.runner = runner;
@@ -61,6 +63,12 @@ final class PolicyCache implements AutoCloseable {
         }
     }
 
+    /// Returns the resources to request. They depend only on the nodes, so an older policy or that of another user
+    /// is good enough while Slurm is slow.
+    Allocation request(UserId user, Allocation wanted) throws InterruptedException {
+        return of(user).or(() -> latest).map(policy -> policy.request(wanted)).orElse(wanted);
+    }
+
     private synchronized Optional<Entry> entry(UserId user) {
         Instant now = time.instant();
         entries.values().removeIf(entry -> entry.hasExpired(now));
@@ -72,7 +80,10 @@ final class PolicyCache implements AutoCloseable {
     /// The queries run as the user, because `PrivateData` can hide the answers from other accounts.
     private SlurmPolicy read(UserId user) throws IOException, LaunchException, InterruptedException {
         try {
-            return SlurmPolicy.read(query -> runner.runAs(user, query).textOrThrow());
+            SlurmPolicy policy =
+                    SlurmPolicy.read(query -> runner.runAs(user, query).textOrThrow());
+            latest = Optional.of(policy);
+            return policy;
         } catch (IOException | LaunchException | RuntimeException failed) {
             log.warn("could not read Slurm limits user={} reason={}", user, failed.toString());
             throw failed;

@@ -88,7 +88,7 @@ final class SlurmCheck {
     }
 
     private void checkPartition(App app, SlurmPolicy policy) {
-        Allocation job = SlurmOptions.allocation(app);
+        Allocation job = policy.request(SlurmOptions.allocation(app));
         List<Partition> candidates = policy.candidates(job).toList();
         if (candidates.isEmpty()) {
             errors.add("app " + app.id() + ": Slurm has no "
@@ -97,6 +97,9 @@ final class SlurmCheck {
             return;
         }
         String name = candidates.getFirst().name();
+        if (job.memoryMib() == 0)
+            warnings.add("Slurm does not know the memory of the nodes in the partition " + name
+                    + ", so jobs request no memory; to reserve and limit it, set RealMemory in slurm.conf");
         if (candidates.stream().noneMatch(partition -> partition.field("State").equals("UP")))
             warnings.add("app " + app.id() + ": the partition " + name + " is not up, so its jobs cannot start now");
         // This is only a warning, because another option or a user's QoS may make the job possible.

@@ -82,7 +82,7 @@ final class SlurmEngine implements Engine, EngineChoices {
     public void submit(Submission submission) throws LaunchException, InterruptedException {
         if (!(submission.spec().user() instanceof UserId user))
             throw new LaunchException("only a signed-in user can run a Slurm job");
-        SlurmCommand.Submit command = command(submission);
+        SlurmCommand.Submit command = command(user, submission);
         Optional<Message> refusal = refusal(user, submission.request().app());
 
         TrackedJob job = new TrackedJob(submission.spec().id(), user, time.instant(), settings);
@@ -102,11 +102,13 @@ final class SlurmEngine implements Engine, EngineChoices {
         }
     }
 
-    private SlurmCommand.Submit command(Submission submission) throws LaunchException {
+    private SlurmCommand.Submit command(UserId user, Submission submission)
+            throws LaunchException, InterruptedException {
         try {
             return new SlurmCommand.Submit(
                     names.of(submission.spec().id()),
-                    SlurmOptions.allocation(submission.request().app()),
+                    policies.request(
+                            user, SlurmOptions.allocation(submission.request().app())),
                     JobScript.of(submission, settings.carrel()));
         } catch (IllegalArgumentException | IOException invalid) {
             throw new LaunchException("the app cannot be started: " + invalid.getMessage(), invalid);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.domain.text.Message;
+import org.carrel.feature.slurm.Partition.NodeType;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.protocol.SlurmCommand.Allocation;
 
@@ -23,8 +24,26 @@ record SlurmPolicy(List<Partition> partitions, boolean hasSubmitPlugin, Optional
                 Accounting.read(slurm, configuration));
     }
 
-    Optional<Message> refusal(Allocation job) {
+    /// Returns the resources to request. Slurm refuses a request for memory if the job can run only on nodes whose
+    /// memory is not configured. The nodes of a hidden partition are assumed to be like the visible nodes.
+    Allocation request(Allocation wanted) {
+        List<NodeType> own = knownNodes(candidates(wanted));
+        List<NodeType> nodes = own.isEmpty()
+                ? knownNodes(partitions.stream())
+                : own.stream().filter(node -> node.fits(wanted.withoutMemory())).toList();
+        return !nodes.isEmpty() && nodes.stream().allMatch(NodeType::hasUnsetMemory) ? wanted.withoutMemory() : wanted;
+    }
+
+    private static List<NodeType> knownNodes(Stream<Partition> partitions) {
+        return partitions
+                .flatMap(it -> it.nodes().stream())
+                .filter(NodeType::isKnown)
+                .toList();
+    }
+
+    Optional<Message> refusal(Allocation wanted) {
         if (partitions.isEmpty()) return Optional.empty();
+        Allocation job = request(wanted);
         return unlessAnyAllows(
                 SlurmMessages.NO_PARTITION,
                 candidates(job)

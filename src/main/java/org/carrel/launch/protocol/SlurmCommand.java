@@ -30,6 +30,7 @@ public sealed interface SlurmCommand {
     }
 
     /// The resources of a job. An empty name selects Slurm's default.
+    /// @param memoryMib zero to leave the amount to Slurm
     record Allocation(
             String partition,
             String account,
@@ -42,8 +43,13 @@ public sealed interface SlurmCommand {
         public Allocation {
             for (String name : List.of(partition, account, qos, gpuType))
                 if (!name.isEmpty()) Require.matching(NAME, name, "a name in Slurm");
-            // To Slurm, zero means unlimited time, or all of a node's memory.
-            require(minutes > 0 && cpus > 0 && memoryMib > 0 && gpus >= 0, "a job needs time, a CPU and memory");
+            // To Slurm, zero means unlimited time.
+            require(minutes > 0 && cpus > 0, "a job needs time and a CPU");
+            require(memoryMib >= 0 && gpus >= 0, "a job's memory and GPUs must not be negative");
+        }
+
+        public Allocation withoutMemory() {
+            return new Allocation(partition, account, qos, minutes, cpus, 0, gpuType, gpus);
         }
     }
 
@@ -74,8 +80,9 @@ public sealed interface SlurmCommand {
                     "--output=/dev/null",
                     "--job-name=" + jobName,
                     "--time=" + allocation.minutes,
-                    "--cpus-per-task=" + allocation.cpus,
-                    "--mem=" + allocation.memoryMib + "M"));
+                    "--cpus-per-task=" + allocation.cpus));
+            // `--mem=0` would request all of a node's memory.
+            if (allocation.memoryMib > 0) argv.add("--mem=" + allocation.memoryMib + "M");
             if (!allocation.partition.isEmpty()) argv.add("--partition=" + allocation.partition);
             if (!allocation.account.isEmpty()) argv.add("--account=" + allocation.account);
             if (!allocation.qos.isEmpty()) argv.add("--qos=" + allocation.qos);

@@ -68,6 +68,7 @@ final class FakeSlurm implements SlurmRunner {
     final Map<Query, String> overrides = new ConcurrentHashMap<>();
     volatile Controller controller = Controller.UP;
     volatile boolean hidesJobs;
+    volatile int nodeMemoryMib = 4000;
     private final List<Job> jobs = new ArrayList<>();
 
     @Override
@@ -120,8 +121,9 @@ final class FakeSlurm implements SlurmRunner {
         if (accounts.isEmpty() || !(wanted.account().isEmpty() || accounts.contains(wanted.account())))
             return refused("Invalid account or account/partition combination specified");
         if (!qos(user).contains(wanted.qos())) return refused("Invalid qos specification");
-        if (wanted.memoryMib() > 4000 || wanted.gpus() > 2 || !wanted.gpuType().isEmpty())
-            return refused("Requested node configuration is not available");
+        if (wanted.memoryMib() > nodeMemoryMib
+                || wanted.gpus() > 2
+                || !wanted.gpuType().isEmpty()) return refused("Requested node configuration is not available");
         if (wanted.qos().equals("single") && activeInSingle() >= 2)
             return new Output(
                     1,
@@ -190,9 +192,12 @@ final class FakeSlurm implements SlurmRunner {
                 PrivateData             = %s
                 SLURM_VERSION           = 22.05.8""".formatted(hidesJobs ? "jobs" : "none");
             case PARTITIONS -> Files.readString(Path.of("src/test/resources/feature/slurm/partitions.txt"));
-            case NODES ->
-                "short|4|4000|(null)\nshort|4|4000|gpu:2\nlong|4|4000|gpu:2\n"
-                        + "closed|4|4000|(null)\nclosed|4|4000|gpu:2";
+            case NODES -> """
+                short|4|%1$d|(null)
+                short|4|%1$d|gpu:2
+                long|4|%1$d|gpu:2
+                closed|4|%1$d|(null)
+                closed|4|%1$d|gpu:2""".formatted(nodeMemoryMib);
             case ASSOCIATIONS ->
                 lines(ACCOUNTS.getOrDefault(user, List.of()).stream()
                                 .map(account -> "test|" + account + "||" + qos(user) + "||"))

@@ -41,6 +41,7 @@ class RealSlurmEngineTest extends SlurmContract {
     private static String original;
     private static String configuration;
     private static Path program;
+    private boolean isMemoryUnset;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
@@ -73,7 +74,8 @@ class RealSlurmEngineTest extends SlurmContract {
                 "the queue is empty",
                 timeout(),
                 () -> cluster.run("squeue", "--noheader").isEmpty());
-        configure(configuration);
+        if (isMemoryUnset) restartWith(configuration);
+        else configure(configuration);
     }
 
     @Override
@@ -104,6 +106,24 @@ class RealSlurmEngineTest extends SlurmContract {
     void setPaused(boolean isPaused) throws Exception {
         if (isPaused) cluster.controller().pause();
         else cluster.controller().resume();
+    }
+
+    @Override
+    void unsetMemory() throws Exception {
+        isMemoryUnset = true;
+        restartWith(configuration.replaceAll(" RealMemory=\\d+|DefMemPerCPU=\\d+|_Memory|TaskPlugin=.*", ""));
+    }
+
+    /// Slurm reads its plugins and the sizes of its nodes only when it starts.
+    private void restartWith(String text) throws Exception {
+        cluster.controller().stop();
+        Files.writeString(CONFIGURATION, text);
+        for (String node : List.of("c1", "c2")) cluster.daemon("slurmd-" + node).restart();
+        cluster.controller().start();
+        Await.until(
+                "the nodes are idle",
+                timeout(),
+                () -> cluster.run("sinfo", "--noheader", "--format=%t").strip().equals("idle"));
     }
 
     @Override

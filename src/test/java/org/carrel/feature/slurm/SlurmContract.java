@@ -49,6 +49,9 @@ abstract class SlurmContract extends EngineContract {
 
     abstract void hideJobs() throws Exception;
 
+    /// Configures the cluster like a site that schedules only CPUs, and does not set `RealMemory`.
+    abstract void unsetMemory() throws Exception;
+
     @Override
     protected Engine open(String id) throws Exception {
         SlurmRunner slurm = slurm();
@@ -95,6 +98,27 @@ abstract class SlurmContract extends EngineContract {
                 Map.entry(new TestJob("user1", "hours=10"), SlurmMessages.TOO_LONG),
                 Map.entry(new TestJob("user1", "qos=single"), SlurmMessages.TOO_LONG),
                 Map.entry(new TestJob("user4", "partition=long"), SlurmMessages.ACCOUNT_EXCLUDED));
+    }
+
+    @Test
+    void jobs_run_on_nodes_that_report_one_megabyte() throws Exception {
+        unsetMemory();
+        // Until Carrel has seen the nodes, it requests memory, and Slurm refuses the job.
+        areLimitsUnknown = true;
+        assertThat(awaitEnd(submit(new TestJob("user3", ""))))
+                .isEqualTo(JobStates.cannotStart(SlurmMessages.TOO_LARGE));
+        areLimitsUnknown = false;
+        awaitAlive(submit(new TestJob("user1", "")));
+        areLimitsUnknown = true;
+        awaitAlive(submit(new TestJob("user2", "")));
+
+        SlurmRunner slurm = slurm();
+        var report = SlurmCheck.run(
+                settings(),
+                TestJob.ACCOUNTS,
+                List.of(new TestJob("user1", "").app),
+                query -> slurm.run(query).textOrThrow());
+        assertThat(report.warnings()).singleElement().asString().contains("set RealMemory");
     }
 
     @Test

@@ -49,6 +49,11 @@ class SlurmEngineTest extends SlurmContract {
     }
 
     @Override
+    void unsetMemory() {
+        slurm.nodeMemoryMib = 1;
+    }
+
+    @Override
     void hideJobs() {
         slurm.hidesJobs = true;
     }

@@ -10,11 +10,31 @@ import org.carrel.launch.protocol.SlurmCommand.Query;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the rules of clusters that differ from the test cluster.
 class SlurmPolicyTest {
     private final FakeSlurm slurm = new FakeSlurm();
+
+    @ParameterizedTest
+    @CsvSource({
+        "short|4|1|(null) long|4|4000|(null), partition=short, false",
+        "short|4|1|(null) long|4|4000|(null), partition=long, true",
+        "short|4|1|gpu:2 short|4|4000|(null), cpu=1, true",
+        "short|4|1|gpu:2 short|4|4000|(null), gpus=1, false",
+        "short|4|1|(null), partition=long, false",
+        "short|0|0|(null), partition=short, true"
+    })
+    void requests_memory_unless_all_suitable_nodes_report_one_megabyte(String nodes, String options, boolean hasMemory)
+            throws Exception {
+        slurm.overrides.put(Query.NODES, nodes.replace(' ', '\n'));
+        TestJob job = new TestJob("user1", options);
+        try (PolicyCache cache = new PolicyCache(slurm, new TestClock())) {
+            assertThat(cache.request(job.user, SlurmOptions.allocation(job.app)).memoryMib() > 0)
+                    .isEqualTo(hasMemory);
+        }
+    }
 
     @Test
     void a_cluster_without_accounting_has_only_the_limits_of_its_partitions() throws Exception {

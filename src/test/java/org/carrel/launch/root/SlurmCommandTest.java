@@ -27,6 +27,12 @@ class SlurmCommandTest {
     private static final Allocation ALLOCATION = new Allocation("short", "lab", "single", 30, 2, 600, "a100", 1);
 
     @Test
+    void a_job_without_memory_does_not_request_the_whole_node() {
+        assertThat(new SlurmCommand.Submit(JOB, ALLOCATION.withoutMemory(), "").argv("ada"))
+                .noneMatch(argument -> argument.startsWith("--mem"));
+    }
+
+    @Test
     void every_command_survives_the_wire() throws Exception {
         List<SlurmCommand> commands = List.of(
                 new SlurmCommand.Submit(JOB, ALLOCATION, "true"),
