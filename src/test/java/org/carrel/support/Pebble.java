@@ -23,7 +23,7 @@ public final class Pebble implements AutoCloseable {
     /// A name for which the authority refuses orders.
     public static final String BLOCKED_NAME = "blocked.example";
 
-    static final String PROGRAM = "/usr/bin/pebble";
+    static final String PROGRAM = System.getProperty("carrel.pebble", "/usr/bin/pebble");
 
     private final Path files;
     private final List<Process> processes = new ArrayList<>();

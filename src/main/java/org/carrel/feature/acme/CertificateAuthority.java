@@ -1,20 +1,36 @@
 package org.carrel.feature.acme;
 
+import static org.carrel.domain.Require.require;
+
 import java.io.IOException;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.carrel.base.file.OptionalLibrary;
 import org.carrel.cluster.trust.ServerKey;
 
 /// Issues certificates. An implementation keeps no state between orders.
-@FunctionalInterface
 public interface CertificateAuthority {
     /// Registers the account if it is new, validates the names, and returns a certificate with a new key. This
     /// method can block for minutes.
     /// @param account the account's key pair, which is EC P-256 or RSA
     ServerKey order(KeyPair account, List<String> names, HttpResponses responses)
             throws OrderException, InterruptedException;
+
+    /// Asks when a certificate should be renewed (RFC 9773).
+    /// @return empty if the authority does not offer renewal information
+    Optional<RenewalWindow> renewalWindow(X509Certificate certificate) throws IOException, InterruptedException;
+
+    /// The period in which the authority suggests renewing. For a revoked certificate, the period is in the past.
+    /// @param retryAfter when to ask again
+    record RenewalWindow(Instant start, Instant end, Optional<Instant> retryAfter) {
+        public RenewalWindow {
+            require(end.isAfter(start), "a renewal window must end after it starts");
+        }
+    }
 
     /// Serves the responses to HTTP-01 challenges. The caller of `order` lets them expire.
     @FunctionalInterface

@@ -20,7 +20,7 @@ record CertificateOrders(
         CertificateStore store, CertificateAuthority authority, NodeName node, Audit audit, InstantSource time) {
     private static final Logger log = LoggerFactory.getLogger(CertificateOrders.class);
     /// The delay after an unusable certificate was issued. Let's Encrypt issues five a week for the same names.
-    private static final Duration REISSUE_DELAY = Duration.ofHours(36);
+    static final Duration REISSUE_DELAY = Duration.ofHours(36);
 
     /// @param previous the attempt that the caller saw when it decided to order
     void order(Optional<IssuedCertificate> replaced, Optional<OrderAttempt> previous)

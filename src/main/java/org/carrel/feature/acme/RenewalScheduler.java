@@ -25,6 +25,7 @@ final class RenewalScheduler {
     private final InstantSource time;
     private final Supplier<List<NodeName>> gateways;
     private final Claimant claimant;
+    private final RenewalAdvice advice;
     private volatile boolean isRequested;
     private volatile boolean isOrdering;
 
@@ -41,10 +42,12 @@ final class RenewalScheduler {
         this.time = orders.time();
         this.gateways = gateways;
         claimant = new Claimant(ClusterJob.of("certificate", store.spec().id()).withTurns(TURN), node, steadyTime);
+        advice = new RenewalAdvice(orders.authority(), time, steadyTime);
     }
 
     /// Orders a certificate if it is this gateway's turn. One thread calls this method periodically.
     void orderIfDue() throws IOException, InterruptedException {
+        refreshAdvice();
         Optional<IssuedCertificate> certificate = store.certificate();
         Optional<OrderAttempt> attempt = store.attempt(certificate);
         Instant now = time.instant();
@@ -64,6 +67,11 @@ final class RenewalScheduler {
         }
     }
 
+    private void refreshAdvice() throws InterruptedException {
+        Optional<IssuedCertificate> certificate = store.certificate();
+        if (certificate.isPresent() && isGateway()) advice.refreshIfDue(certificate.get());
+    }
+
     private boolean isMyTurn(Optional<IssuedCertificate> certificate, Optional<OrderAttempt> attempt, Instant now) {
         if (nextOrderTime(certificate, attempt).filter(now::isBefore).isPresent()) {
             claimant.reset();
@@ -81,7 +89,7 @@ final class RenewalScheduler {
     private Optional<Instant> nextOrderTime(Optional<IssuedCertificate> certificate, Optional<OrderAttempt> attempt) {
         return attempt.filter(this::hasPlausibleTime)
                 .map(OrderAttempt::retryAt)
-                .or(() -> certificate.map(IssuedCertificate::renewalTime));
+                .or(() -> certificate.map(advice::renewalTime));
     }
 
     private boolean isRunning(OrderAttempt attempt) {

@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -47,14 +48,16 @@ public final class RenewalFixture {
     final Set<PublicKey> accounts = new HashSet<>();
     final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
     volatile Validation validation = _ -> {};
+    volatile Optional<CertificateAuthority.RenewalWindow> window = Optional.empty();
+    volatile boolean failsWindowRequests;
 
     /// Runs in the middle of an order, after the challenge has been published.
     interface Validation {
         void run(TestGateway ordering) throws OrderException, IOException, InterruptedException;
     }
 
-    /// One process of a gateway.
-    final class TestGateway {
+    /// One process of a gateway, and the authority as that process sees it.
+    final class TestGateway implements CertificateAuthority {
         final NodeName name;
         final MemoryDisk disk;
         final ReplicatedStore replica;
@@ -62,6 +65,7 @@ public final class RenewalFixture {
         final AutomaticCertificate certificate;
         final RenewalScheduler scheduler;
         Duration clockError = Duration.ZERO;
+        int windowRequests;
 
         private TestGateway(NodeName name, MemoryDisk disk, CertificateSpec spec) throws IOException {
             this.name = name;
@@ -71,8 +75,7 @@ public final class RenewalFixture {
             store = new CertificateStore(replica, spec, Optional.empty(), time);
             certificate = new AutomaticCertificate(store, replica::isGateway, time);
             scheduler = new RenewalScheduler(
-                    new CertificateOrders(
-                            store, (account, _, responses) -> order(account, responses), name, audited::add, time),
+                    new CertificateOrders(store, this, name, audited::add, time),
                     certificate,
                     () -> responding.stream().map(it -> it.name).toList(),
                     clock);
@@ -88,7 +91,15 @@ public final class RenewalFixture {
             return certificate.pair().chain().getFirst().getSerialNumber().intValue();
         }
 
-        private ServerKey order(KeyPair account, CertificateAuthority.HttpResponses responses)
+        @Override
+        public Optional<RenewalWindow> renewalWindow(X509Certificate asked) throws IOException {
+            windowRequests++;
+            if (failsWindowRequests) throw new IOException("HTTP 503");
+            return window;
+        }
+
+        @Override
+        public ServerKey order(KeyPair account, List<String> names, HttpResponses responses)
                 throws OrderException, InterruptedException {
             orders.add(this);
             accounts.add(account.getPublic());

@@ -10,6 +10,7 @@ import static org.carrel.feature.acme.RenewalFixture.SPEC;
 import static org.carrel.feature.acme.RenewalScheduler.TURN;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,10 +18,13 @@ import org.carrel.base.audit.Audit;
 import org.carrel.cluster.store.Cursor;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.feature.acme.CertificateAuthority.RenewalWindow;
 import org.carrel.feature.acme.RenewalFixture.TestGateway;
 import org.carrel.support.MergeLaws;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RenewalSchedulerTest {
     private static final RenewalFixture.Validation REFUSED = _ -> {
@@ -61,6 +65,57 @@ class RenewalSchedulerTest {
         assertAllServe(1);
         assertThat(third.store.challengeResponse("token")).isEmpty();
         assertThat(cluster.audited).extracting(Audit.Entry::outcome).containsExactly("ok");
+    }
+
+    @Test
+    void a_revoked_certificate_is_replaced_but_not_in_a_loop() throws Exception {
+        suggestDays(-2, -1, ofHours(6));
+        cluster.checkAfter(ZERO);
+        cluster.checkAfter(ofDays(2));
+        assertAllServe(2);
+        for (int hour = 0; hour < 35; hour++) cluster.checkAfter(ofHours(1));
+        assertThat(cluster.orders).hasSize(2);
+    }
+
+    @Test
+    void an_early_window_is_kept_while_the_authority_does_not_respond() throws Exception {
+        suggestDays(10, 11, ofHours(6));
+        cluster.checkAfter(ZERO);
+        cluster.checkAfter(ofDays(2));
+        cluster.failsWindowRequests = true;
+        cluster.checkAfter(ofDays(7));
+        assertAllServe(1);
+        cluster.checkAfter(ofDays(2));
+        assertAllServe(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"58, 62", "80, 81"})
+    void an_ordinary_or_late_window_does_not_move_the_renewal(int start, int end) throws Exception {
+        suggestDays(start, end, ofHours(6));
+        cluster.checkAfter(ZERO);
+        cluster.checkAfter(ofDays(59));
+        assertAllServe(1);
+        cluster.checkAfter(ofDays(1));
+        assertAllServe(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-5, 1", "3, 3", "9000, 12"})
+    void asks_again_when_the_authority_says_so_within_limits(int retryHours, int expectedHours) throws Exception {
+        suggestDays(59, 61, ofDays(2).plusHours(retryHours));
+        cluster.checkAfter(ZERO);
+        cluster.checkAfter(ofDays(2));
+        cluster.checkAfter(ofHours(expectedHours).minusMinutes(1));
+        assertThat(first.windowRequests).isEqualTo(1);
+        cluster.checkAfter(Duration.ofMinutes(1));
+        assertThat(first.windowRequests).isEqualTo(2);
+    }
+
+    private void suggestDays(int start, int end, Duration retryAfter) {
+        Instant now = cluster.clock.instant();
+        cluster.window = Optional.of(
+                new RenewalWindow(now.plus(ofDays(start)), now.plus(ofDays(end)), Optional.of(now.plus(retryAfter))));
     }
 
     @Test

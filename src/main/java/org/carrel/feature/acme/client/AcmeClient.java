@@ -1,8 +1,13 @@
 package org.carrel.feature.acme.client;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import javax.crypto.spec.SecretKeySpec;
 import org.carrel.base.http.client.OutboundHttp;
 import org.carrel.cluster.trust.ServerKey;
@@ -12,10 +17,14 @@ import org.carrel.feature.acme.OrderException;
 import org.shredzone.acme4j.AccountBuilder;
 import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.connector.Connection;
+import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeLazyLoadingException;
 import org.shredzone.acme4j.exception.AcmeProtocolException;
 import org.shredzone.acme4j.exception.AcmeServerException;
+import org.shredzone.acme4j.toolbox.AcmeUtils;
+import org.shredzone.acme4j.toolbox.JSON;
 
 /// Orders certificates from an ACME server (RFC 8555).
 public final class AcmeClient implements CertificateAuthority {
@@ -44,6 +53,28 @@ public final class AcmeClient implements CertificateAuthority {
         } catch (AcmeException | AcmeLazyLoadingException | AcmeProtocolException | IOException failed) {
             if (Thread.interrupted()) throw new InterruptedException();
             throw new OrderException(OrderErrors.describe(failed), connections.retryAfter());
+        }
+    }
+
+    /// The request needs no account, but acme4j's `RenewalInfo` is available only after signing in.
+    @Override
+    public Optional<RenewalWindow> renewalWindow(X509Certificate certificate) throws IOException, InterruptedException {
+        Session session = new AuthorityConnections(http).openSession(settings.directory());
+        try (Connection connection = session.connect()) {
+            Optional<URL> base = session.resourceUrlOptional(Resource.RENEWAL_INFO);
+            if (base.isEmpty()) return Optional.empty();
+            String url =
+                    base.get().toString().replaceFirst("/?$", "/") + AcmeUtils.getRenewalUniqueIdentifier(certificate);
+            connection.sendRequest(URI.create(url).toURL(), session, null);
+            JSON window = connection.readJsonResponse().get("suggestedWindow").asObject();
+            return Optional.of(new RenewalWindow(
+                    window.get("start").asInstant(), window.get("end").asInstant(), connection.getRetryAfter()));
+        } catch (AcmeException | AcmeProtocolException | IllegalArgumentException failed) {
+            if (Thread.interrupted()) throw new InterruptedException();
+            throw new IOException(
+                    OrderErrors.quote(String.valueOf(Objects.requireNonNullElse(failed.getCause(), failed)
+                            .getMessage())),
+                    failed);
         }
     }
 

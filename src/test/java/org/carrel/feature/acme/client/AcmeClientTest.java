@@ -9,23 +9,31 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import org.carrel.base.http.client.OutboundHttp;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.config.SettingsFixture;
 import org.carrel.feature.acme.AcmeSettings;
 import org.carrel.feature.acme.CertificateAuthority;
+import org.carrel.feature.acme.CertificateAuthority.RenewalWindow;
 import org.carrel.feature.acme.CertificateAuthorityContract;
 import org.carrel.gateway.HttpChallenges;
 import org.carrel.support.Needs;
 import org.carrel.support.Pebble;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.Certificate;
+import org.shredzone.acme4j.Session;
 
 @Needs(Needs.Thing.PEBBLE)
 class AcmeClientTest extends CertificateAuthorityContract {
@@ -130,6 +138,22 @@ class AcmeClientTest extends CertificateAuthorityContract {
             order(with(university, binding + university.hmacKeyFile()), HOST);
             assertThat(served).isEmpty();
         }
+    }
+
+    /// The scenario supplies a newer pebble, because that of Debian 12 has no renewal information.
+    @Test
+    @LongScenario("certificate-renewal")
+    void the_renewal_window_moves_into_the_past_when_a_certificate_is_revoked() throws Exception {
+        X509Certificate issued = order(pebble.settingsYaml(), HOST).chain().getFirst();
+        RenewalWindow window = authority().renewalWindow(issued).orElseThrow();
+        assertThat(window.end()).isInTheFuture();
+        assertThat(window.retryAfter().orElseThrow()).isInTheFuture();
+
+        Session session = new AuthorityConnections(new OutboundHttp(Optional.of(pebble.caFile())))
+                .openSession(pebble.directory());
+        Certificate.revoke(
+                new AccountBuilder().useKeyPair(account).onlyExisting().createLogin(session), issued, null);
+        assertThat(authority().renewalWindow(issued).orElseThrow().end()).isInThePast();
     }
 
     private static String with(Pebble authority, String more) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.http.client.OutboundHttp;
+import org.carrel.cluster.trust.ServerKey;
 import org.carrel.feature.acme.AcmeSettings;
 import org.carrel.feature.acme.OrderException;
 import org.carrel.support.ConnectProxy;
@@ -125,7 +126,17 @@ class AuthorityResponsesTest {
         }
     }
 
-    private OrderException order(String base, Map<String, String> environment) throws Exception {
+    @Test
+    void missing_renewal_information_differs_from_an_outage() throws Exception {
+        var certificate = ServerKey.certificates(files.certificate()).getFirst();
+        assertThat(client(url, Map.of()).renewalWindow(certificate)).isEmpty();
+        replies.put("/", new Reply(503, ""));
+        assertThat(catchThrowableOfType(
+                        IOException.class, () -> client(url, Map.of()).renewalWindow(certificate)))
+                .hasMessageContaining("HTTP 503");
+    }
+
+    private AcmeClient client(String base, Map<String, String> environment) {
         AcmeSettings settings = new AcmeSettings(
                 List.of("r.lab.example"),
                 URI.create(base + "/"),
@@ -133,10 +144,14 @@ class AuthorityResponsesTest {
                 Optional.of(files.certificate()),
                 Optional.empty(),
                 Optional.empty());
+        return new AcmeClient(settings, new OutboundHttp(settings.caFile(), environment));
+    }
+
+    private OrderException order(String base, Map<String, String> environment) throws Exception {
         KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
         keys.initialize(256);
-        AcmeClient client = new AcmeClient(settings, new OutboundHttp(settings.caFile(), environment));
+        AcmeClient client = client(base, environment);
         return catchThrowableOfType(
-                OrderException.class, () -> client.order(keys.generateKeyPair(), settings.names(), _ -> {}));
+                OrderException.class, () -> client.order(keys.generateKeyPair(), List.of("r.lab.example"), _ -> {}));
     }
 }
