@@ -140,6 +140,35 @@ need_nfs_server() {
         env --chdir="$CACHE/nfs-server" apt-get -q download kmod nfs-common nfs-kernel-server
 }
 
+# Unpacks the pebble of Debian 13, which offers renewal information. The system's package lists stay unchanged.
+need_newer_pebble() {
+    [ ! -d "$CACHE/pebble" ] || return 0
+    # shellcheck disable=SC2016  # apt expands this
+    mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | grep -m 1 '/debian[/.]') ||
+        die "the scenario $scenario needs a Debian mirror among the sources of apt"
+    download=$(mktemp -d "$CACHE/pebble.XXXXXX")
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg target=Packages] $mirror trixie main" >"$download/sources.list"
+    set -- env --chdir="$download" apt-get -q -o "Dir::Etc::SourceList=$download/sources.list" -o Dir::Etc::SourceParts=- \
+        -o "Dir::State::Lists=$download/lists" -o "Dir::Cache=$download"
+    mkdir "$download/lists"
+    with_progress 'reading the package list of Debian 13' "$RESULTS/pebble.log" "$@" update
+    with_progress 'downloading pebble' "$RESULTS/pebble.log" "$@" download pebble/trixie
+    dpkg-deb --extract "$download"/pebble_*.deb "$download/files"
+    mv "$download/files/usr/bin" "$CACHE/pebble"
+    rm -rf "$download"
+}
+
+# Installs moto, and lets `junit` run its tests in a network without a route out, as it does for a cluster.
+need_moto() {
+    need_root
+    need_conda moto moto=5.1.22
+    cluster=$RESULTS/isolated
+    install -D /dev/stdin "$cluster/bin/java" <<END
+#!/bin/sh
+exec "$ROOT/src/test/moto/isolate" "$JAVA_HOME/bin/java" "\$@"
+END
+}
+
 need_rstudio() {
     need_parameter rstudio 'the path of rserver. Install RStudio Server from Posit first; no package registry has it'
 }

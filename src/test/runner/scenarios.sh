@@ -237,6 +237,12 @@ scenario_slurm() {
     junit SlurmGuideTest
 }
 
+# Run the contract of the pools' EC2 engine against moto, in a network without a route out.
+scenario_ec2_contract() {
+    need_moto
+    junit MotoEc2EngineTest "moto=$CACHE/moto"
+}
+
 # Sign in against Samba as an Active Directory server.
 scenario_active_directory() {
     need_root
@@ -425,7 +431,9 @@ scenario_mixed_parameters() {
 # Renew a certificate from pebble under open pages on three nodes, and kill the ordering node.
 scenario_certificate_renewal() {
     need_root
+    need_newer_pebble
     junit CertificateRenewalTest
+    only_long junit AcmeClientTest "pebble=$CACHE/pebble/pebble"
 }
 
 # Share a writable and a read-only folder on three nodes, and protect, lose, recover and overfill one.

@@ -151,7 +151,7 @@ public final class FakeInstance {
     }
 
     /// Simulates a shutdown from within the instance.
-    void switchOff() {
+    public void switchOff() {
         Thread.ofVirtual().start(() -> {
             synchronized (this) {
                 if (!isOn()) return;

@@ -12,80 +12,73 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.domain.machine.Generation;
 import org.carrel.domain.machine.SlotToken;
-import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.engine.MachineEngine.Found;
-import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolEvent.Launched;
 import org.carrel.feature.pools.model.PoolEvent.Refusal;
 import org.carrel.feature.pools.model.PoolEvent.Refused;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.RentedMachine.Status;
 import org.carrel.support.ChildJvm;
-import org.carrel.support.TestClock;
 import org.carrel.support.ec2.FakeEc2;
 import org.carrel.support.ec2.FakeEc2.Fault;
 import org.carrel.support.ec2.FakeInstance;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the engine behavior on which pools rely, using the real AWS client against `FakeEc2`.
-class Ec2EngineTest {
-    private static final Optional<UserId> ADA = Optional.of(new UserId("ada"));
-    private static final Optional<UserId> BEN = Optional.of(new UserId("ben"));
-
+/// Runs the contract against `FakeEc2`, and tests what moto does not model: repeated tokens, faults and time.
+class Ec2EngineTest extends Ec2Contract {
     @TempDir
     private Path directory;
 
-    private final TestClock time = new TestClock();
     private FakeEc2 ec2;
-    private Ec2Engine engine;
 
-    @BeforeEach
-    void open() throws Exception {
-        System.setProperty("aws.accessKeyId", "AKIATEST");
-        System.setProperty("aws.secretAccessKey", "secret");
+    @Override
+    Account openAccount() throws IOException {
         ec2 = new FakeEc2(time);
-        engine = engine("lab", "ami-1");
+        return account(ec2.endpoint().toString());
+    }
+
+    private static Account account(String endpoint) {
+        return new Account(endpoint, "ami-1", "ami-2", "subnet-1", "sg-1");
     }
 
     @AfterEach
     void close() {
-        engine.close();
         ec2.close();
     }
 
-    private Ec2Engine engine(String pool, String image) {
-        return new Ec2Engine(rental(pool, image, false, ec2.endpoint().toString()), time);
+    @Override
+    Instant providerTime() {
+        return time.instant();
     }
 
-    private static MachineTemplate rental(String pool, String image, boolean inherits, String endpoint) {
-        return new MachineTemplate(
-                pool,
-                "rstudio",
-                "eu-west-1",
-                image,
-                "t3.large",
-                "",
-                List.of(),
-                "",
-                "",
-                "",
-                "",
-                Map.of(),
-                false,
-                8787,
-                Optional.empty(),
-                inherits,
-                Optional.of(endpoint));
+    @Override
+    void stop(String id) {
+        instance(id).switchOff();
     }
 
-    private static SlotToken token(String pool, int slot) {
-        return new SlotToken(pool, slot, new Generation(7, 1));
+    @Override
+    String launchLegacyInstance(String purpose, String user) {
+        return ec2.launchLegacyInstance(purpose, user).id();
+    }
+
+    @Override
+    int metadataHops(String id) {
+        return instance(id).metadataHops();
+    }
+
+    @Override
+    String userData(String id) {
+        return instance(id).userData();
+    }
+
+    private FakeInstance instance(String id) {
+        return ec2.instances().stream()
+                .filter(it -> it.id().equals(id))
+                .findAny()
+                .orElseThrow();
     }
 
     @Test
@@ -105,6 +98,7 @@ class Ec2EngineTest {
         SlotToken one = token("lab", 1);
         engine.launch(one, ADA, time.instant());
         engine.terminate(one);
+        assertThat(engine.list().getFirst().web()).isEmpty();
         assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Status.ENDED));
     }
 
@@ -120,16 +114,6 @@ class Ec2EngineTest {
         assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Status.RUNNING));
     }
 
-    @Test
-    void an_imported_pool_allows_two_metadata_hops_so_that_containers_can_use_the_role() {
-        engine.launch(token("lab", 1), ADA, time.instant());
-        try (Ec2Engine imported =
-                new Ec2Engine(rental("old", "ami-1", true, ec2.endpoint().toString()), time)) {
-            imported.launch(token("old", 1), ADA, time.instant());
-        }
-        assertThat(ec2.instances()).extracting(FakeInstance::metadataHops).containsExactly(1, 2);
-    }
-
     /// Lists the instances with each AWS profile. The arguments are the endpoint followed by the profile names.
     static final class Listing {
         static void main(String[] arguments) {
@@ -137,8 +121,8 @@ class Ec2EngineTest {
             Thread.currentThread().setContextClassLoader(ClassLoader.getPlatformClassLoader());
             for (String profile : List.of(arguments).subList(1, arguments.length)) {
                 System.setProperty("aws.profile", profile);
-                try (Ec2Engine engine =
-                        new Ec2Engine(rental("lab", "ami-1", false, arguments[0]), InstantSource.system())) {
+                try (Ec2Engine engine = new Ec2Engine(
+                        account(arguments[0]).template("lab", "ami-1", false, false), InstantSource.system())) {
                     System.out.println(engine.list());
                 } catch (IOException refused) {
                     System.out.println(refused.getMessage());
@@ -196,20 +180,6 @@ class Ec2EngineTest {
     }
 
     @Test
-    void each_pool_finds_its_own_machines() throws Exception {
-        try (Ec2Engine other = engine("lab-2", "ami-1")) {
-            engine.launch(token("lab", 1), ADA, time.instant());
-            other.launch(token("lab-2", 1), ADA, time.instant());
-            assertThat(engine.list())
-                    .extracting(found -> found.machine().token())
-                    .containsExactly(token("lab", 1));
-            assertThat(other.list())
-                    .extracting(found -> found.machine().token())
-                    .containsExactly(token("lab-2", 1));
-        }
-    }
-
-    @Test
     void maps_each_aws_error_to_a_refusal_reason() throws Exception {
         SlotToken one = token("lab", 1);
         Map<Fault, Refusal> meanings = Map.of(
@@ -223,42 +193,12 @@ class Ec2EngineTest {
         ec2.fault(Fault.NONE);
         assertThat(engine.launch(one, ADA, time.instant())).isEqualTo(new Launched(one, Status.RUNNING));
         assertThat(ec2.instances()).hasSize(1);
-        try (Ec2Engine wrong = engine("lab", "nonsense")) {
-            SlotToken two = token("lab", 2);
-            assertThat(wrong.launch(two, ADA, time.instant())).isEqualTo(new Refused(two, Refusal.IMPOSSIBLE));
-        }
     }
 
     @Test
-    void reads_back_the_notes_stored_on_an_instance() throws Exception {
-        SlotToken one = token("lab", 1);
-        engine.launch(one, Optional.empty(), time.instant());
-        Instant ready = time.instant();
-        engine.tag(one, new Notes(true, ADA), ready);
-        engine.list();
-        time.advance(Duration.ofMinutes(5));
-        engine.tag(one, new Notes(true, BEN), time.instant());
-        engine.used(one, time.instant());
-        Found found = engine.list().getFirst();
-        assertThat(found.machine().notes()).isEqualTo(new Notes(true, BEN));
-        assertThat(found.ready()).contains(ready);
-        assertThat(found.used()).contains(time.instant());
-        assertThat(found.rented().tags()).containsOnlyKeys("Name", "Purpose", "userId");
-
-        engine.terminate(one);
-        Found ended = engine.list().getFirst();
-        assertThat(ended.machine().standing()).isEqualTo(Status.ENDED);
-        assertThat(ended.machine().until()).contains(time.instant());
-        assertThat(ended.web()).isEmpty();
-    }
-
-    @Test
-    void an_instance_with_another_image_is_outdated_and_one_without_tags_is_not() throws Exception {
+    void an_instance_that_has_lost_its_tags_is_not_outdated() throws Exception {
         SlotToken one = token("lab", 1);
         engine.launch(one, ADA, time.instant());
-        assertThat(engine.list())
-                .extracting(found -> found.machine().isOutdated())
-                .containsExactly(false);
         try (Ec2Engine next = engine("lab", "ami-2")) {
             assertThat(next.list())
                     .extracting(found -> found.machine().isOutdated())
