@@ -17,8 +17,8 @@ import org.carrel.launch.root.StarterCommand;
 
 /// Runs the privileged starter in training mode to create its AOT cache. Source: JEP 514.
 public final class StarterTraining {
-    /// The time that the JVM may take to write the cache, which allows for a small single-board computer.
-    private static final Duration CACHE_WRITE_TIMEOUT = Duration.ofSeconds(90);
+    /// Long enough that the time limit of the `carrel` script decides, which reports a timeout and allows a retry.
+    private static final Duration CACHE_WRITE_TIMEOUT = Duration.ofMinutes(30);
 
     private StarterTraining() {}
 

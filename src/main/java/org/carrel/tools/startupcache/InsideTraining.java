@@ -30,6 +30,8 @@ import org.carrel.launch.inside.NodeDialer;
 /// Plays the node and the app for the training run that builds the startup cache of `carrel inside session`.
 public final class InsideTraining {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /// Long enough that the time limit of the `carrel` script decides, which reports a timeout and allows a retry.
+    private static final Duration CACHE_WRITE_TIMEOUT = Duration.ofMinutes(30);
 
     private InsideTraining() {}
 
@@ -64,7 +66,7 @@ public final class InsideTraining {
                     .start();
             try {
                 exercise(node, key, app);
-                if (!inside.waitFor(TIMEOUT)) throw new IOException("the training run did not end");
+                if (!inside.waitFor(CACHE_WRITE_TIMEOUT)) throw new IOException("the training run did not end");
             } finally {
                 inside.destroy();
             }
