@@ -86,6 +86,20 @@ class ContainersTest {
     }
 
     @Test
+    void the_check_starts_an_image_and_removes_only_its_own_container() throws Exception {
+        JsonNode session = carrel.start("admin", "page", "beside-check");
+        var before = engine.docker("ps", "--all", "--quiet").lines().toList();
+
+        assertThat(carrel.command("check", "--start", "page").output()).contains("started and stopped page");
+
+        assertThat(engine.docker("ps", "--all", "--quiet").lines()).isSubsetOf(before);
+        assertPage("admin", session, "/mine/note", "from the machine");
+        String id = session.get("id").asText();
+        carrel.send("admin", "DELETE", "/api/v1/sessions/" + id, "");
+        carrel.awaitState("admin", id, "ended");
+    }
+
+    @Test
     void a_session_survives_a_crash_and_keeps_its_image_while_new_sessions_use_the_new_image() throws Exception {
         JsonNode first = carrel.start("ada", "page", "default");
         assertPage("ada", first, "/", "first edition");
