@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.base.zone.SystemZoneRules;
+import org.carrel.base.zone.Tzdata;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.CommandGroup;
@@ -30,7 +30,7 @@ public final class Main {
     private Main() {}
 
     static void main(String[] args) throws IOException {
-        SystemZoneRules.installIfNewer();
+        Tzdata.useIfNewer();
         // Otherwise, Netty's first buffer loads the Flight Recorder classes, which delays the first request.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         // Java reads this once. By default, it does not send a proxy's password when it opens a tunnel.

@@ -1,9 +1,6 @@
 package org.carrel.base.zone;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -18,41 +15,20 @@ import java.util.Set;
 import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Provides the time zone rules of the system's `tzdata` package, because system updates do not reach the Java runtime
 /// in Carrel's packages (ADR 129). Each zone is read once, when it is first used.
 public final class SystemZoneRules extends ZoneRulesProvider {
-    private static final String INDEX = "tzdata.zi";
-    private static final int HEADER_BYTES = 20;
-
     private final Path directory;
     private final Map<String, ZoneRules> rules = new ConcurrentHashMap<>();
 
     /// Java calls this constructor.
     public SystemZoneRules() {
-        this(systemDirectory());
+        this(Tzdata.directory());
     }
 
     SystemZoneRules(Path directory) {
         this.directory = directory;
-    }
-
-    /// Must run before anything uses a time zone, because Java chooses its provider once.
-    public static void installIfNewer() {
-        if (isNewerThanJava(systemDirectory()))
-            System.getProperties()
-                    .putIfAbsent("java.time.zone.DefaultZoneRulesProvider", SystemZoneRules.class.getName());
-    }
-
-    static boolean isNewerThanJava(Path directory) {
-        try {
-            Path java = Path.of(System.getProperty("java.home"), "lib", "tzdb.dat");
-            return version(directory.resolve(INDEX)).compareTo(version(java)) > 0;
-        } catch (IOException unknownVersion) {
-            return false;
-        }
     }
 
     /// Offers Java's names and no others, so that every node can read the zone of a stored schedule.
@@ -94,24 +70,8 @@ public final class SystemZoneRules extends ZoneRulesProvider {
     private Path fileOf(String zone) throws IOException {
         Path file = directory.resolve(zone);
         if (Files.exists(file)) return file;
-        for (String line : Files.readAllLines(directory.resolve(INDEX)))
+        for (String line : Files.readAllLines(directory.resolve(Tzdata.INDEX)))
             if (line.startsWith("L ") && line.endsWith(" " + zone)) return directory.resolve(line.split(" ", -1)[1]);
         return file;
-    }
-
-    /// The C library reads the same variable.
-    private static Path systemDirectory() {
-        String chosen = System.getenv("TZDIR");
-        return Path.of(chosen == null || chosen.isEmpty() ? "/usr/share/zoneinfo" : chosen);
-    }
-
-    /// Both the system's index and Java's database have a version such as `2026a` in their first bytes.
-    private static String version(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            Matcher version =
-                    Pattern.compile("\\d{4}[a-z]").matcher(new String(in.readNBytes(HEADER_BYTES), ISO_8859_1));
-            if (!version.find()) throw new IOException(file + " has no version");
-            return version.group();
-        }
     }
 }

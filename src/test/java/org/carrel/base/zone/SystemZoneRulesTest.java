@@ -30,10 +30,28 @@ class SystemZoneRulesTest {
 
     @Test
     void only_a_newer_version_replaces_the_rules_of_java() throws IOException {
-        assertThat(SystemZoneRules.isNewerThanJava(directory)).isFalse();
+        assertThat(Tzdata.isNewerThanJava(directory)).isFalse();
         for (String version : List.of("2024b", "unknown", "2099a")) {
             Files.writeString(directory.resolve("tzdata.zi"), "# version " + version + "\n");
-            assertThat(SystemZoneRules.isNewerThanJava(directory)).isEqualTo(version.equals("2099a"));
+            assertThat(Tzdata.isNewerThanJava(directory)).isEqualTo(version.equals("2099a"));
+        }
+    }
+
+    @Test
+    void a_new_process_uses_the_newer_rules() throws Exception {
+        write("Europe/Paris", "MST7");
+        Files.writeString(directory.resolve("tzdata.zi"), "# version 2099a\n");
+        String java = System.getProperty("java.home") + "/bin/java";
+        var command =
+                new ProcessBuilder(java, "-cp", "target/classes:target/test-classes", PrintOffset.class.getName());
+        command.environment().put("TZDIR", directory.toString());
+        assertThat(command.start().getInputStream()).hasContent("-07:00");
+    }
+
+    static final class PrintOffset {
+        static void main() {
+            Tzdata.useIfNewer();
+            System.out.print(ZoneId.of("Europe/Paris").getRules().getOffset(Instant.now()));
         }
     }
 
