@@ -19,9 +19,20 @@ trustedProxies: []
 ingress:
   enabled: true
   className: ""
-  annotations: {}
+  # Without these, ingress-nginx limits uploads to 1 MB and closes quiet connections after a minute.
+  annotations:
+    nginx.ingress.kubernetes.io/proxy-body-size: "0"
+    nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
+    nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
+    nginx.ingress.kubernetes.io/proxy-send-timeout: "3600"
   # A certificate for `host` and `sessionDomain`. Leave this empty if a load balancer terminates TLS.
   tlsSecret: ""
+
+# The portal's Service.
+service:
+  # The default is ClusterIP.
+  type: ""
+  annotations: {}
 
 # The contents of carrel.yaml, which override the chart's own settings. Apps get `engine: kubernetes` by default.
 settings: {}
@@ -41,6 +52,8 @@ secrets:
   files: ""
 
 replicas: 2
+# Run the replicas' pods without starting Carrel, so that you can restore a backup in them.
+maintenance: false
 # Each replica's volume. Kubernetes does not let an upgrade change these values.
 storage:
   className: ""

@@ -182,13 +182,15 @@ scenario_slurm_hot_restart() {
 # Measure 50 clicks on an app with warm sessions. start=fork or start=container changes the app.
 scenario_warm_sessions() { junit WarmClicksTest "clicks=$(size 50 2)"; }
 
-# Install the Helm chart as its guide says, and keep ten pages open through an upgrade and restarts.
+# Install the Helm chart as its guide says, keep ten pages open through restarts, and prune, back up and restore it.
 scenario_kubernetes() {
-    need_packages nginx
+    need_packages nginx age curl
     "$ROOT/carrel" build
     "$ROOT/carrel" dist --image # The first run needs the network, which the cluster lacks.
     start_cluster kubernetes
     junit HelmChartTest,HelmGuideTest
+    # This class uses the same namespaces.
+    junit HelmDataTest
 }
 
 # Provoke each failure of a real Kubernetes, and check what Carrel reports.

@@ -4,7 +4,7 @@ kind: Secret
 metadata:
   name: {{ .Release.Name }}-key
   namespace: {{ quote .Release.Namespace }}
-  annotations: {helm.sh/resource-policy: keep}
+  annotations: {helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: "Prune=false,Delete=false"}
 # A tool that renders the chart without access to the cluster generates a new key each time. Applying that key must fail.
 immutable: true
 data:

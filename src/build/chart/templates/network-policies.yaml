@@ -43,6 +43,11 @@ spec:
             matchLabels: {{ include "carrel.labels" (list . "server") }}
     # The DNS server may be a pod, a cache on the machine, or a service of the cloud.
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+    # A policy sees the port of the pod behind a Service, which is 5353 for OpenShift's DNS.
+    - ports: [{port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}]
+      to:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: openshift-dns}
     {{- if .Values.networkPolicy.sessionInternet }}
     - to:
         # Clouds serve the machine's credentials at a link-local address. The last address is Azure's host agent.

@@ -3,7 +3,14 @@ kind: Service
 metadata:
   name: {{ .Release.Name }}
   namespace: {{ quote .Release.Namespace }}
+  {{- /* After `helm upgrade --reuse-values` from an earlier chart, `service` is missing. */}}
+  {{- with (.Values.service).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
+  {{- with (.Values.service).type }}
+  type: {{ . }}
+  {{- end }}
   selector: {{ include "carrel.labels" (list . "server") }}
   ports:
     - {name: http, port: 8080}

@@ -51,12 +51,18 @@ spec:
             - |
               install -d -m 700 /run/carrel/key
               install -m 600 /etc/carrel-key/* /run/carrel/key
+              {{- if .Values.maintenance }}
+              trap 'exit 0' TERM
+              sleep infinity & wait
+              {{- else }}
               exec carrel up
+              {{- end }}
           env:
             - {name: CARREL_CONFIG, value: /etc/carrel/carrel.yaml}
             - {name: CARREL_NODE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: CARREL_CLUSTER_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: CARREL_INSIDE_ADDRESS, value: "$(CARREL_NODE_NAME).{{ include "carrel.nodeDomain" . }}:8790"}
+            - {name: CARREL_KUBERNETES_STATE_CLAIM, value: "{{ .Release.Namespace }}/state-$(CARREL_NODE_NAME)"}
             - {name: HOME, value: /tmp}
             {{- /* A restarted replica has a new address, which Java's DNS cache would hide for 30 seconds. */}}
             {{- $javaOptions := "-Dsun.net.inetaddr.ttl=2" }}
@@ -70,12 +76,14 @@ spec:
             - {name: CARREL_JAVA_OPTIONS, value: {{ quote $javaOptions }}}
           ports:
             - {name: http, containerPort: 8080}
+          {{- if not .Values.maintenance }}
           startupProbe: {httpGet: {path: /health/live, port: http}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150}
           readinessProbe: {httpGet: {path: /health/ready, port: http}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {httpGet: {path: /health/live, port: http}, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6}
           lifecycle:
             # Keep serving until the ingress controller has learned that this pod is stopping.
             preStop: {exec: {command: [sleep, "5"]}}
+          {{- end }}
           resources: {{ toJson .Values.resources }}
           securityContext: {{- include "carrel.restricted" . | nindent 12 }}
           volumeMounts:

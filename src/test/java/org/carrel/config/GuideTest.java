@@ -94,7 +94,11 @@ class GuideTest {
                     Stream.concat(Stream.of(Path.of("README.md")), pages).toList())
                 for (var block : BLOCK.matcher(Files.readString(page)).results().toList()) {
                     String yaml = block.group(2).indent(-block.group(1).length());
-                    if (page.endsWith("helm.md")) yaml = helmSettings(yaml);
+                    if (page.getFileName().toString().startsWith("helm")) {
+                        // HelmChartTest checks the chart's own values.
+                        if (!yaml.contains("settings:")) continue;
+                        yaml = helmSettings(yaml);
+                    }
 
                     boolean isComposeFile = yaml.startsWith("services:");
                     if (!isComposeFile) examples.add(enclosingKeys(page, yaml) + yaml);

@@ -48,10 +48,21 @@ class HelmChartTest {
     }
 
     @Test
-    void carrel_has_rights_only_in_the_namespace_of_sessions() throws Exception {
-        assertThat(render("").keySet())
+    void carrel_has_rights_only_in_the_namespace_of_sessions_and_on_its_own_claims() throws Exception {
+        Map<String, JsonNode> objects = render("");
+        assertThat(objects.get("Role portal/lab-state").get("rules")).isEqualTo(parse("""
+            - apiGroups: [""]
+              resources: [persistentvolumeclaims]
+              verbs: [get, patch]
+              resourceNames: [state-lab-0, state-lab-1]
+            """));
+        assertThat(objects.keySet())
                 .filteredOn(name -> name.contains("Role"))
-                .containsExactlyInAnyOrder("Role lab-sessions/lab", "RoleBinding lab-sessions/lab");
+                .containsExactlyInAnyOrder(
+                        "Role lab-sessions/lab",
+                        "RoleBinding lab-sessions/lab",
+                        "Role portal/lab-state",
+                        "RoleBinding portal/lab-state");
     }
 
     @Test
@@ -73,8 +84,7 @@ class HelmChartTest {
                 ordered: |
                   choices: {size: {options: {small: {}, large: {}}}}
             """).get("ConfigMap portal/lab").at("/data/carrel.yaml").asText();
-        JsonNode apps =
-                new ObjectMapper().valueToTree(new Yaml().load(settings)).get("apps");
+        JsonNode apps = parse(settings).get("apps");
         assertThat(apps.findValuesAsText("engine")).containsExactly("slurm", "kubernetes");
         assertThat(apps.findValue("options").fieldNames()).toIterable().containsExactly("small", "large");
     }
@@ -99,6 +109,32 @@ class HelmChartTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+        backend-config  | Service portal/lab                      | cloud.google.com/backend-config
+        safe-to-evict   | ConfigMap portal/lab                    | safe-to-evict: null
+        target-type     | Ingress portal/lab                      | healthcheck-path":"/health/ready"
+        createNamespace | ConfigMap portal/lab                    | uid: 1000680000
+        createNamespace | StatefulSet portal/lab                  | {"fsGroupChangePolicy":"OnRootMismatch"}
+        createNamespace | NetworkPolicy lab-sessions/lab-sessions | {"port":5353,"protocol":"UDP"}
+        nodeSelector    | ConfigMap lab-sessions/lab-copy-homes   | kubernetes.io/arch: amd64
+        """)
+    void the_values_for_platforms_take_effect(String phrase, String object, String expected) throws Exception {
+        String values = HelmGuide.block("helm-platforms.md", phrase);
+        if (values.contains("trustedProxies")) values += "host: carrel.example.org\nsessionDomain: none";
+        assertThat(render(values).get(object).toString()).contains(expected);
+    }
+
+    @Test
+    void own_annotations_are_added_to_those_that_lift_the_upload_limit() throws Exception {
+        Map<String, JsonNode> objects = render("""
+            {host: a.example, sessionDomain: none, trustedProxies: [10.0.0.1],
+             ingress: {annotations: {ours: kept}}, service: {type: NodePort}}
+            """);
+        assertThat(objects.get("Ingress portal/lab").toString()).contains("proxy-body-size\":\"0\"", "kept");
+        assertThat(objects.get("Service portal/lab").at("/spec/type").asText()).isEqualTo("NodePort");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
         sessions: {namespace: portal}                                    | could mount the cluster key
         settings: {kubernetes: {namespace: portal}}                      | must not change these settings
         settings: {apps: {a: {choices: {c: {options: {y: {}, x: {}}}}}}} | write the app as text
@@ -109,6 +145,10 @@ class HelmChartTest {
         """)
     void unusable_values_are_refused(String values, String message) {
         assertThatThrownBy(() -> render(values)).hasMessageContaining(message);
+    }
+
+    private static JsonNode parse(String yaml) {
+        return new ObjectMapper().valueToTree(new Yaml().load(yaml));
     }
 
     /// Returns the objects by `KIND NAMESPACE/NAME`.

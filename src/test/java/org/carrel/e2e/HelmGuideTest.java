@@ -9,20 +9,15 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.TimeoutError;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
-import org.carrel.support.engines.KubernetesCluster;
 import org.carrel.support.engines.TestImage;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
@@ -60,44 +55,42 @@ class HelmGuideTest {
         }).then(response => response.status)
         """;
 
-    private KubernetesCluster cluster;
-    private Path directory;
-    private String version;
+    private HelmGuide guide;
 
     @Test
     void pages_survive_upgrades_and_restarts() throws Exception {
         install();
-        try (var _ = new IngressProxy(cluster.json("-n", "carrel", "get", "ingress", "carrel"), directory);
+        try (var _ = new IngressProxy(guide.cluster.json("-n", "carrel", "get", "ingress", "carrel"), guide.directory);
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launchShell(playwright)) {
-            assertThat(runGuide("carrel check")).contains("carrel-sessions");
+            assertThat(guide.run("carrel check")).contains("carrel-sessions");
             Await.until(
                     "a warm pod is running", TIMEOUT, () -> !runningSessions().isEmpty());
             List<String> warm = runningSessions();
-            Workspace ada = new Workspace(browser, runGuide("user add"), "carrel-0");
-            Workspace ben = new Workspace(browser, carrel("user", "add", "ben"), "carrel-1");
+            Workspace ada = new Workspace(browser, guide.run("user add"), "carrel-0");
+            Workspace ben = new Workspace(browser, guide.carrel("user", "add", "ben"), "carrel-1");
             assertThat(warm).containsAnyOf(ada.shinySession(), ben.shinySession());
             List<Workspace> users = List.of(ada, ben);
             users.forEach(Workspace::work);
 
             List<String> replicas = replicaIds();
             Files.writeString(
-                    directory.resolve("values.yaml"),
+                    guide.directory.resolve("values.yaml"),
                     MORE_VALUES.formatted(TestImage.APPS.reference(), TestImage.TINY.reference()),
                     StandardOpenOption.APPEND);
-            runGuide("helm upgrade");
+            guide.run("helm upgrade");
             assertThat(replicaIds()).hasSize(2).doesNotContainAnyElementsOf(replicas);
             users.forEach(Workspace::work);
 
             for (String pods : List.of("carrel-0", "--all")) {
-                shell("kubectl -n carrel delete pod " + pods);
-                awaitBothReplicas();
+                guide.shell("kubectl -n carrel delete pod " + pods);
+                guide.awaitBothReplicas();
                 users.forEach(Workspace::work);
             }
 
-            cluster.apiServer().stop();
+            guide.cluster.apiServer().stop();
             users.forEach(Workspace::work);
-            cluster.apiServer().start();
+            guide.cluster.apiServer().start();
             users.forEach(Workspace::work);
 
             ada.restartNotebook();
@@ -109,82 +102,35 @@ class HelmGuideTest {
     }
 
     private void install() throws Exception {
-        cluster = KubernetesCluster.get();
-        directory = cluster.sharedDirectory("helm");
-        // Nodes do not pull a tag that they already have.
-        version = "0.0." + Instant.now().getEpochSecond();
-        cluster.push(Path.of(cluster.run("./carrel", "dist", "--image")), "carrel:" + version);
-        cluster.run("env", "SOURCE_DATE_EPOCH=1", "src/build/package/chart", version, directory.toString());
+        guide = new HelmGuide();
         // The API server has the default port.
         Files.writeString(
-                directory.resolve("values.yaml"),
-                guideBlock("sessionDomain").replace("settings:", "settings:\n  public-url: " + PORTAL));
-        shell("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=carrel.localhost -keyout tls.key -out tls.crt");
-        assertThat(runGuide("helm install")).contains("accept a NetworkPolicy but do not enforce it");
-        awaitBothReplicas();
+                guide.directory.resolve("values.yaml"),
+                guide.block("sessionDomain").replace("settings:", "settings:\n  public-url: " + PORTAL));
+        assertThat(guide.run("helm install")).contains("accept a NetworkPolicy but do not enforce it");
+        guide.awaitBothReplicas();
     }
 
     private void uninstallAndInstallAgain() throws Exception {
         String listKept =
                 "kubectl -n carrel-sessions get pvc -o jsonpath='{..uid} '; kubectl -n carrel get secret carrel-key -o jsonpath={..uid}";
-        String kept = shell(listKept);
+        String kept = guide.shell(listKept);
         assertThat(kept.split(" ")).as("two homes and the key").hasSize(3);
-        runGuide("helm uninstall");
-        shell(guideBlock("helm install").lines().toList().getLast());
-        assertThat(shell(listKept)).isEqualTo(kept);
-        assertThat(carrel("user", "list")).contains("ada", "ben");
-    }
-
-    private void awaitBothReplicas() throws Exception {
-        shell("for i in 0 1; do kubectl -n carrel wait --for=create pod/carrel-$i; done");
-        shell("kubectl -n carrel wait --for=condition=Ready --timeout=3m pod --all");
-        Await.until(
-                "the replicas form one cluster",
-                TIMEOUT,
-                () -> carrel("nodes")
-                                .lines()
-                                .filter(line -> line.matches("carrel-[01] +up .*"))
-                                .count()
-                        == 2);
+        guide.run("helm uninstall");
+        guide.shell(guide.block("helm install").lines().toList().getLast());
+        assertThat(guide.shell(listKept)).isEqualTo(kept);
+        assertThat(guide.carrel("user", "list")).contains("ada", "ben");
     }
 
     private List<String> replicaIds() throws Exception {
-        return List.of(shell("kubectl -n carrel get pods -o 'jsonpath={.items[*].metadata.uid}'")
+        return List.of(guide.shell("kubectl -n carrel get pods -o 'jsonpath={.items[*].metadata.uid}'")
                 .split(" "));
     }
 
     private List<String> runningSessions() throws Exception {
-        return cluster.json("-n", "carrel-sessions", "get", "pods", "--field-selector=status.phase=Running")
+        return guide.cluster
+                .json("-n", "carrel-sessions", "get", "pods", "--field-selector=status.phase=Running")
                 .findValuesAsText("org.carrel.session");
-    }
-
-    private String carrel(String... arguments) throws Exception {
-        return shell("kubectl -n carrel exec carrel-0 -- carrel " + String.join(" ", arguments));
-    }
-
-    private String runGuide(String phrase) throws Exception {
-        return shell(guideBlock(phrase));
-    }
-
-    private String shell(String script) throws Exception {
-        System.out.println(Instant.now() + " $ " + script.strip());
-        String output = cluster.run("env", "--chdir=" + directory, "sh", "-ec", script);
-        System.out.println(output);
-        return output;
-    }
-
-    /// Returns the guide's first code block that contains the phrase, with the names of the test cluster.
-    private String guideBlock(String phrase) throws IOException {
-        return Pattern.compile("(?s)```\\w+\n(.*?)```")
-                .matcher(Files.readString(Path.of("docs/guide/helm.md")))
-                .results()
-                .map(block -> block.group(1))
-                .filter(block -> block.contains(phrase))
-                .findFirst()
-                .orElseThrow()
-                .replace("VERSION", version)
-                .replace("registry.example.org", KubernetesCluster.REGISTRY)
-                .replaceAll("example\\.(org|net)", "localhost");
     }
 
     private static String sessionOf(Page page) {
@@ -210,7 +156,7 @@ class HelmGuideTest {
             notebook = open("notebook", "#notebook_list");
             assertThat((int) notebook.evaluate(UPLOAD_NOTEBOOK, NOTEBOOK)).isEqualTo(201);
             openDocument();
-            assertThat(carrel("sessions", "--all")
+            assertThat(guide.carrel("sessions", "--all")
                             .lines()
                             .filter(line -> line.contains(shinySession()) || line.contains(sessionOf(notebook))))
                     .hasSize(2)
@@ -269,8 +215,8 @@ class HelmGuideTest {
         void restartNotebook() throws Exception {
             String session = sessionOf(notebook);
             notebook.close();
-            carrel("stop", session, "--yes");
-            shell("kubectl -n carrel-sessions wait --for=delete --timeout=2m pod/carrel-" + session);
+            guide.carrel("stop", session, "--yes");
+            guide.shell("kubectl -n carrel-sessions wait --for=delete --timeout=2m pod/carrel-" + session);
             notebook = open("notebook", "#notebook_list");
             openDocument();
         }

@@ -97,7 +97,7 @@ public class ValueType<T> {
 
     public static Scalar<Integer> number(int min, int max) {
         return new Scalar<>(List.of("integer"), Map.of("minimum", min, "maximum", max), min + " to " + max, word -> {
-            if (!word.matches("\\d{1,9}") || Integer.parseInt(word) < min || Integer.parseInt(word) > max)
+            if (!word.matches("\\d{1,10}") || Long.parseLong(word) < min || Long.parseLong(word) > max)
                 throw new InvalidValueException("must be a whole number from " + min + " to " + max, word);
             return Integer.parseInt(word);
         });

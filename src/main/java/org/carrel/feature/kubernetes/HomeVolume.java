@@ -41,7 +41,7 @@ record HomeVolume(KubernetesSettings settings, AccountId account) {
         ObjectNode metadata = claim.putObject("metadata").put("name", name());
         PodNames.standardLabels(settings.installation(), "home").forEach(metadata.putObject("labels")::put);
         ObjectNode annotations = metadata.putObject("annotations").put("org.carrel.account", account.value());
-        PruneProtection.HOME.annotations().forEach(annotations::put);
+        PruneProtection.CLAIM.annotations().forEach(annotations::put);
         ObjectNode spec = claim.putObject("spec");
         spec.putArray("accessModes").add("ReadWriteOnce");
         spec.withObject("/resources/requests").put("storage", settings.homes().size());

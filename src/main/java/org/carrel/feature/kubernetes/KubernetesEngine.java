@@ -49,7 +49,7 @@ final class KubernetesEngine implements Engine {
         api = new NamespaceApi(ApiServers.open(settings.kubeconfig(), settings.context()), settings.namespace());
         // The first list also warms up the client, so the first session does not pay for that.
         pods = new PodWatch(api, node, intervals);
-        pruneGuard = new PruneGuard(api, settings.installation(), node, intervals.pruneGuard());
+        pruneGuard = new PruneGuard(api, settings, node, intervals.pruneGuard());
     }
 
     @Override

@@ -25,6 +25,7 @@ import org.carrel.domain.app.Container;
 /// The `kubernetes` section of the settings (docs/guide/kubernetes.md).
 /// @param installation the name that all nodes of one Carrel cluster share, which is part of the names of homes
 /// @param uid the user ID and group ID of all sessions
+/// @param stateClaim the API path of the claim that contains this node's state directory
 record KubernetesSettings(
         String namespace,
         Optional<Path> kubeconfig,
@@ -34,7 +35,8 @@ record KubernetesSettings(
         int uid,
         Duration queueTimeout,
         HomeStorage homes,
-        Optional<ObjectNode> pod) {
+        Optional<ObjectNode> pod,
+        Optional<String> stateClaim) {
     static final String ENGINE = "kubernetes";
     private static final int MAX_NAMESPACE_LENGTH = 63;
     /// Helm's limit for the name of a release.
@@ -67,7 +69,7 @@ record KubernetesSettings(
             .help("The value of the label `app.kubernetes.io/instance`. Use the same value on all nodes. **If"
                     + " you change it, all users get new, empty homes.**");
     private static final Setting<Integer> UID = KUBERNETES
-            .declare("uid", number(1, 999_999_999))
+            .declare("uid", number(1, Integer.MAX_VALUE))
             .byDefault(1000)
             .help("The user ID and group ID of all sessions.");
     private static final Setting<Duration> QUEUE_TIMEOUT = KUBERNETES
@@ -77,6 +79,10 @@ record KubernetesSettings(
     private static final Setting<ObjectNode> POD = KUBERNETES
             .declare("pod", json())
             .help("A [fragment](kubernetes.md#changing-the-pod) that is merged into every pod.");
+    private static final Setting<String> STATE_CLAIM = KUBERNETES
+            .declare("state-claim", parsedBy(KubernetesSettings::claimPath))
+            .help("The claim of the node's own volume, as `NAMESPACE/NAME`, which Carrel [protects from Argo"
+                    + " CD](kubernetes.md#protect-homes-from-argo-cd). The Helm chart sets it.");
     private static final Setting<Void> HOMES =
             KUBERNETES.declare("homes", section()).help("The volumes for home directories.");
     private static final Setting<String> STORAGE_CLASS = HOMES.declare("storage-class", parsedBy(name(MAX_NAME_LENGTH)))
@@ -120,7 +126,8 @@ record KubernetesSettings(
                 section.get(UID),
                 section.get(QUEUE_TIMEOUT),
                 parseHomes(section.sectionOrEmpty(HOMES)),
-                PodFragments.read(section, POD));
+                PodFragments.read(section, POD),
+                section.find(STATE_CLAIM));
         if (settings.insideImage().startsWith(ContainerReader.PLACEHOLDER_PREFIX))
             section.warning(
                     INSIDE_IMAGE,
@@ -144,6 +151,14 @@ record KubernetesSettings(
                     "must be a Kubernetes name of at most " + maxLength + " lowercase letters, digits and hyphens",
                     text);
         };
+    }
+
+    private static String claimPath(String text) {
+        String[] parts = text.split("/", 2);
+        if (parts.length != 2) throw new InvalidValueException("must have the form NAMESPACE/NAME", text);
+        String namespace = name(MAX_NAMESPACE_LENGTH).apply(parts[0]);
+        String claim = name(MAX_NAME_LENGTH).apply(parts[1]);
+        return String.join("/", "/api/v1/namespaces", namespace, HomeVolume.CLAIMS, claim);
     }
 
     private static String image(String text) {

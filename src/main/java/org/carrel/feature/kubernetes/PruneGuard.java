@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Adds [PruneProtection] to the claims and pods that earlier versions created. The search is repeated, because a node
 /// of an earlier version may still create claims, and because the Role may gain its permissions later.
+/// The node's own claim is protected here too, because an upgrade cannot change a StatefulSet's claim template.
 final class PruneGuard implements AutoCloseable {
     private static final AlertType UNPROTECTED = AlertType.error(
                     "kubernetes.homes-unprotected",
@@ -33,16 +34,18 @@ final class PruneGuard implements AutoCloseable {
     private final NamespaceApi api;
     private final String podSelector;
     private final String claimSelector;
+    private final Optional<String> stateClaim;
     private final Loop task;
     /// The path of one claim without protection. The Role of 0.10.0 cannot list claims, so this claim stands for all.
     private final AtomicReference<@Nullable String> sample = new AtomicReference<>();
 
     private volatile boolean hasUnprotectedHomes;
 
-    PruneGuard(NamespaceApi api, String installation, String node, Duration interval) {
+    PruneGuard(NamespaceApi api, KubernetesSettings settings, String node, Duration interval) {
         this.api = api;
         podSelector = PodNames.NODE_LABEL + "=" + node;
-        claimSelector = pairs(PodNames.standardLabels(installation, "home"), ",");
+        claimSelector = pairs(PodNames.standardLabels(settings.installation(), "home"), ",");
+        stateClaim = settings.stateClaim();
         task = Loop.every("prune-guard", interval, this::protectAll).onPlatformThread();
         task.start();
     }
@@ -59,25 +62,26 @@ final class PruneGuard implements AutoCloseable {
                         .path(PodNames.MANAGER_LABEL)
                         .asText()
                         .equals("carrel")
-                && PruneProtection.HOME.patchFor(claim).isPresent()
+                && PruneProtection.CLAIM.patchFor(claim).isPresent()
                 && sample.getAndSet(pathOf(HomeVolume.CLAIMS, claim)) == null;
     }
 
     private void protectAll() throws IOException, InterruptedException {
         try {
-            protect(HomeVolume.CLAIMS, claimSelector, PruneProtection.HOME);
+            protect(HomeVolume.CLAIMS, claimSelector, PruneProtection.CLAIM);
         } catch (KubernetesRefusal e) {
             if (!e.hasReason("Forbidden")) throw e;
         } finally {
             checkSample();
         }
         protect("pods", podSelector, PruneProtection.SESSION);
+        if (stateClaim.isPresent()) annotate(stateClaim.get(), api.get(stateClaim.get()), PruneProtection.CLAIM);
     }
 
     private void checkSample() throws IOException, InterruptedException {
         String path = sample.get();
         hasUnprotectedHomes = path != null
-                && api.find(path).flatMap(PruneProtection.HOME::patchFor).isPresent();
+                && api.find(path).flatMap(PruneProtection.CLAIM::patchFor).isPresent();
         if (!hasUnprotectedHomes) sample.compareAndSet(path, null);
     }
 
@@ -88,13 +92,18 @@ final class PruneGuard implements AutoCloseable {
             JsonNode page = api.get("%s?labelSelector=%s&limit=%s&continue=%s"
                     .formatted(collection, encoded(selector), PAGE_SIZE, encoded(next)));
             for (JsonNode object : page.path("items")) {
-                if (protection == PruneProtection.HOME) remember(object);
-                Optional<JsonNode> patch = protection.patchFor(object);
-                if (patch.isPresent()) api.patch(pathOf(collection, object), patch.get());
+                if (protection == PruneProtection.CLAIM) remember(object);
+                annotate(pathOf(collection, object), object, protection);
             }
             next = page.at("/metadata/continue").asText();
             if (next.isEmpty()) return;
         }
+    }
+
+    private void annotate(String path, JsonNode object, PruneProtection protection)
+            throws IOException, InterruptedException {
+        Optional<JsonNode> patch = protection.patchFor(object);
+        if (patch.isPresent()) api.patch(path, patch.get());
     }
 
     Optional<Alert> alert() {
@@ -107,7 +116,7 @@ final class PruneGuard implements AutoCloseable {
                 "selector",
                 claimSelector,
                 "annotations",
-                pairs(PruneProtection.HOME.annotations(), " ")));
+                pairs(PruneProtection.CLAIM.annotations(), " ")));
     }
 
     private static String pathOf(String collection, JsonNode object) {

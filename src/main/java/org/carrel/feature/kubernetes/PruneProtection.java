@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Argo CD takes every object with the label `app.kubernetes.io/instance` for a leftover of the Helm release.
 /// See "Sync Options" and "Compare Options" in Argo CD's user guide.
 enum PruneProtection {
-    HOME("Prune=false,Delete=false"),
+    CLAIM("Prune=false,Delete=false"),
     /// Sessions still end when the whole application is deleted.
     SESSION("Prune=false");
 

@@ -30,6 +30,7 @@ class KubernetesSectionTest {
                         1000,
                         Duration.ofMinutes(30),
                         new KubernetesSettings.HomeStorage(Optional.empty(), "10Gi", Optional.empty()),
+                        Optional.empty(),
                         Optional.empty()));
     }
 
@@ -42,7 +43,8 @@ class KubernetesSectionTest {
                   context: lab
                   inside-image: carrel:1
                   installation: portal
-                  uid: 2000
+                  uid: 1000680000
+                  state-claim: portal/state-0
                   queue-timeout: 3h
                   homes: {storage-class: fast, size: 2Gi}
                 """))
@@ -52,9 +54,19 @@ class KubernetesSectionTest {
                         Optional.of("lab"),
                         "carrel:1",
                         "portal",
-                        2000,
+                        1_000_680_000,
                         Duration.ofHours(3),
                         new KubernetesSettings.HomeStorage(Optional.of("fast"), "2Gi", Optional.empty()),
-                        Optional.empty()));
+                        Optional.empty(),
+                        Optional.of("/api/v1/namespaces/portal/persistentvolumeclaims/state-0")));
+    }
+
+    @Test
+    void a_uid_beyond_31_bits_and_a_claim_without_a_namespace_are_refused() {
+        assertThat(new SettingsFixture(directory)
+                        .file("kubernetes: {uid: 2147483648, state-claim: state-0}")
+                        .findings())
+                .anyMatch(it -> it.contains("from 1 to 2147483647"))
+                .anyMatch(it -> it.contains("NAMESPACE/NAME"));
     }
 }

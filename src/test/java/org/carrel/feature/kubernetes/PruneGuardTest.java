@@ -77,6 +77,15 @@ class PruneGuardTest {
         Await.until("the alert ends", () -> sessions.engine().activeAlerts().isEmpty());
     }
 
+    @Test
+    void the_claim_of_the_node_itself_is_protected() throws Exception {
+        addClaim("state-0", "other", "");
+        sessions.moreSettings = "state-claim: " + FakeApiServer.NAMESPACE + "/state-0";
+        sessions.engine();
+        Await.until(
+                "the claim is protected", () -> syncOptions(CLAIMS + "/state-0").equals(KEEP));
+    }
+
     private void forbid(String request) {
         server.override(request, Response.failure(403, "Forbidden", "forbidden"));
     }

@@ -60,7 +60,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--keep-settings",
             description = "Keep this machine's settings file instead of restoring the one in the backup. Use"
-                    + " this option if you had to edit the settings to make them work on this machine.")
+                    + " this option if you had to edit the settings to make them work on this machine."
+                    + " Files on read-only mounts, such as those of the Helm chart, are kept too.")
     private boolean keepSettings;
 
     @Option(names = "--list", description = "Verify the backup and list its contents without changing anything.")
@@ -135,6 +136,12 @@ public final class RestoreCommand implements Callable<Integer> {
             System.out.println("The files under " + link + " were not restored, because it is a symbolic link that"
                     + " belongs to another user. Remove the link, or make root its owner with `chown -h`, and"
                     + " restore again.");
+        for (Path file : result.readOnlyFiles())
+            System.out.println(file + " was not restored, because it is on a read-only mount.");
+        if (result.hasOtherKey())
+            System.out.println(
+                    "Warning: this machine has a different cluster key than the backup, and the key was kept."
+                            + " Before you start Carrel, replace it with the files in the backup's key.tar.");
         if (!result.name().value().equals(node.name()))
             System.out.println("Warning: this machine would start as node " + result.name() + ", not as " + node.name()
                     + ". Before you start Carrel, set `node: {name: " + node.name() + "}` in " + node.settings() + ".");

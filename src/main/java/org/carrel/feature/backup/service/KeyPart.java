@@ -3,6 +3,9 @@ package org.carrel.feature.backup.service;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +35,19 @@ public record KeyPart(Map<String, byte[]> files) implements BackupPart {
                 ? List.of("this node joined with a token and does not have the cluster's private key; create the"
                         + " backup on a node that has the key, such as the node where you ran `carrel init`")
                 : List.of();
+    }
+
+    /// Returns whether the directory has the key of another cluster. Line breaks in PEM have no meaning.
+    boolean differsFrom(Path directory) throws IOException {
+        byte[] certificate = files.get("ca.crt");
+        Path present = directory.resolve("ca.crt");
+        return certificate != null
+                && Files.isReadable(present)
+                && !withoutSpaces(certificate).equals(withoutSpaces(Files.readAllBytes(present)));
+    }
+
+    private static String withoutSpaces(byte[] pem) {
+        return new String(pem, StandardCharsets.US_ASCII).replaceAll("\\s", "");
     }
 
     public static KeyPart read(InputStream from) throws IOException {

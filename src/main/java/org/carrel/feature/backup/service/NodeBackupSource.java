@@ -82,6 +82,10 @@ public record NodeBackupSource(
             missing.add(
                     "the backup has no valid settings, because " + settingsFile + " has errors; see `carrel check`");
         for (AttachedHomes source : attached) missing.addAll(source.missingFromBackup());
+        settings.node()
+                .engine()
+                .ifPresent(engine -> missing.add(AttachedHomes.NOTE + "the homes of sessions on " + engine
+                        + " are not stored on this node; back them up separately"));
         return missing;
     }
 

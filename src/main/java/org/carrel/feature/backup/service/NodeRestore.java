@@ -67,25 +67,31 @@ public final class NodeRestore implements AutoCloseable {
     private final String suffix = FilesRestore.SUFFIX_START + TIME.format(Instant.now());
     private final HomeRestore.Survey survey = new HomeRestore.Survey();
     private final List<Path> formerState = new ArrayList<>();
+    private final List<Path> readOnlyFiles = new ArrayList<>();
     private Optional<KeyPart> key = Optional.empty();
     private @Nullable Settings settings;
     private @Nullable PrivilegedStartup launchers;
     private @Nullable ProcessLauncher launcher;
     private @Nullable HomeRestore homes;
     private boolean hasSessions;
+    private boolean hasOtherKey;
     private FilesRestore.Result restoredFiles = new FilesRestore.Result(0, List.of());
 
     /// @param formerState    the directories that now contain the previous store and shared settings
     /// @param suffix         what was appended to the names of existing files that differed from the backup
     /// @param homesDirectory where the homes are, including those that were set aside
     /// @param name           the node's name according to the restored settings on this machine
+    /// @param readOnlyFiles  the files that were kept with the settings, because they are on a read-only mount
+    /// @param hasOtherKey    whether this machine keeps a cluster key that differs from the key in the backup
     public record Result(
             HomeRestore.Result homes,
             FilesRestore.Result files,
             List<Path> formerState,
             String suffix,
             Path homesDirectory,
-            NodeName name) {}
+            NodeName name,
+            List<Path> readOnlyFiles,
+            boolean hasOtherKey) {}
 
     /// Provides the decrypted archive once for each reading pass. The implementation must close the archive after
     /// the restore.
@@ -137,7 +143,9 @@ public final class NodeRestore implements AutoCloseable {
                 List.copyOf(formerState),
                 suffix,
                 PrivilegedStartup.directories(restoredSettings()).homes(),
-                restoredSettings().node().name());
+                restoredSettings().node().name(),
+                List.copyOf(readOnlyFiles),
+                hasOtherKey);
     }
 
     /// Reads the archive once and applies the actions to each backup part. Skips incomplete parts and nodes that
@@ -187,7 +195,7 @@ public final class NodeRestore implements AutoCloseable {
         if (keepSettings) kept.add(Path.of(node.settings()));
         kept.removeIf(Files::notExists);
         Set<Integer> trusted = trustedUids(state);
-        Predicate<Path> isKept = path -> kept.stream().anyMatch(path::startsWith);
+        Predicate<Path> isKept = path -> kept.stream().anyMatch(path::startsWith) || keepIfReadOnly(path);
         FilesRestore restore = new FilesRestore(isKept, suffix, Privileges.isRoot(), trusted::contains);
         for (StateDirectory whole : REPLACED_WHOLE)
             restore.setAsideContent(whole.in(state)).ifPresent(formerState::add);
@@ -203,7 +211,26 @@ public final class NodeRestore implements AutoCloseable {
             ClusterKey.writeDirectory(directory, key.get().files());
             Durable.flushTrees(List.of(directory));
         }
+        hasOtherKey = key.isPresent() && key.get().differsFrom(directory);
         new HomesStorage(PrivilegedStartup.directories(settings)).acceptIfMounted();
+    }
+
+    /// A container gets its settings, and the files that they name, from read-only mounts. A read-only state
+    /// directory must still fail the restore.
+    private boolean keepIfReadOnly(Path path) {
+        if (!keepSettings || path.startsWith(node.state()) || !isOnReadOnlyMount(path)) return false;
+        readOnlyFiles.add(path);
+        return true;
+    }
+
+    private static boolean isOnReadOnlyMount(Path path) {
+        Path parent = path.getParent();
+        if (parent != null && Files.notExists(path)) return isOnReadOnlyMount(parent);
+        try {
+            return !Files.isWritable(path) && Files.getFileStore(path).isReadOnly();
+        } catch (IOException reportedByTheWrite) {
+            return false;
+        }
     }
 
     /// Returns the uids of root, the user who runs the restore, and the user that Carrel has run as on this
