@@ -1,4 +1,4 @@
-# Shared by `run`, `setup` and `tutorial`: a fresh Debian whose systemd runs in its own namespaces, without a network.
+# Shared by the package scenarios: a fresh Debian whose systemd runs in its own namespaces, without a network.
 # The caller changes to the root of the checkout and sets $place, the directory that holds the systems.
 # shellcheck shell=sh
 : "${place:?}"
@@ -23,24 +23,26 @@ fresh() { # $1: suite; $system becomes a copy
 groups='mount --make-rprivate / && mount -t tmpfs tmpfs /sys/fs/cgroup && mount -t cgroup2 none /sys/fs/cgroup'
 boot() {
     echo "$name" >"$system/etc/hostname"
-    # shellcheck disable=SC2016
+    # shellcheck disable=SC2016,SC2086  # $with_emulation is a command prefix from emulation.sh
     unshare --mount sh -c "$groups"' && mkdir -p "/sys/fs/cgroup/$1" && echo $$ >"/sys/fs/cgroup/$1/cgroup.procs" &&
         shift && exec "$@"' sh "carrel-package-$$-$name" \
-        unshare --cgroup --pid --mount --uts --net --ipc --fork --kill-child=KILL sh -c '
+        ${with_emulation:-} unshare --cgroup --pid --mount --uts --net --ipc --fork --kill-child=KILL sh -c '
             mount --rbind "$1" "$1" && cd "$1" && ip link set lo up &&
             mount -t proc proc proc && mount --bind -o ro proc/sys proc/sys &&
             mount -t sysfs -o ro sysfs sys && mount -t cgroup2 none sys/fs/cgroup &&
             mount -t tmpfs tmpfs run && mount -t tmpfs tmpfs dev && mkdir dev/shm dev/pts && mount -t devpts devpts dev/pts &&
-            for node in null:3 zero:5 full:7 random:8 urandom:9; do mknod -m 666 dev/${node%:*} c 1 ${node#*:}; done &&
-            mknod -m 666 dev/tty c 5 0 && ln -s pts/ptmx dev/ptmx && ln -s /proc/self/fd dev/fd &&
-            exec chroot . env -i container=test /lib/systemd/systemd --show-status=0' sh "$system" >"$place/console" 2>&1 &
+            for node in null zero full random urandom tty; do touch dev/$node && mount --bind /dev/$node dev/$node; done &&
+            ln -s pts/ptmx dev/ptmx && ln -s /proc/self/fd dev/fd &&
+            exec chroot . env -i container=test ${QEMU_CPU:+QEMU_CPU=$QEMU_CPU} \
+                /lib/systemd/systemd --show-status=0 ${QEMU_CPU:+systemd.setenv=QEMU_CPU=$QEMU_CPU}' sh "$system" >"$place/console" 2>&1 &
     machine=$!
     until_true 60 'systemd runs' inside systemctl is-active basic.target
 }
 inside() {
     first=$(pgrep -P "$machine") || return 1
     nsenter --target "$first" --all --root \
-        env --chdir=/ -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive "$@"
+        env --chdir=/ -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive \
+        ${QEMU_CPU:+"QEMU_CPU=$QEMU_CPU"} "$@"
 }
 shut_down() {
     [ -n "$machine" ] || return 0

@@ -12,8 +12,8 @@ kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines
 package tutorial setup
 editors rstudio rstudio-class rstudio-drain
 pins pin-chain'
-# These compare times or CPU use, so nothing else may run beside them.
-ALONE='class-start cluster-burst engine-overhead rserve-queue warm-sessions'
+# These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
+ALONE='arm64 class-start cluster-burst engine-overhead rserve-queue warm-sessions'
 # Other names of scenarios, as NAME:SCENARIO.
 MERGED='booted-memory:booted-service homework:ordinary-week nbgitpuller:jupyterlab rolling-upgrade:upgrades'
 
@@ -508,6 +508,13 @@ scenario_tutorial() { need_dist && need_packages pebble && script src/test/packa
 
 # Set up a server with three commands on a fresh Debian 12, and add two machines with one command each.
 scenario_setup() { need_dist && need_packages pebble && script src/test/package/setup "$CACHE/debian"; }
+
+# Install the package on an emulated arm64 Debian 13, join an amd64 node, and restart under a Shiny session.
+scenario_arm64() {
+    need_dist
+    need_packages mmdebstrap python3-websocket
+    script src/test/package/arm64 "$CACHE/arm64" "$(size update-java reload)"
+}
 
 # Fuzz each of Carrel's own parsers for ten minutes. Select some with parsers=http1,age.
 scenario_fuzz() { only_long junit ParserFuzzTest parsers=all "seconds=$(size 600 10)"; }
