@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.carrel.api.ApiClient;
@@ -68,6 +69,10 @@ public final class WarmCommand implements Callable<Integer> {
     private static final String PASSWORD = RandomBytes.hex(16);
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
+    /// The `carrel` script sends SIGKILL ten seconds after SIGTERM.
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(8);
+
+    private static final End END = new End.Stopped("the end of the training run");
     private static final int MEMBER_TRIES = 150;
     /// The loopback addresses of the two training nodes, chosen to avoid conflicts with other Carrel processes.
     private static final List<InetAddress> TRAINING_ADDRESSES =
@@ -75,6 +80,9 @@ public final class WarmCommand implements Callable<Integer> {
 
     private final FeatureSet features;
     private final List<Subcommand> commands;
+    private final CountDownLatch finished = new CountDownLatch(1);
+    /// The training servers that may have sessions.
+    private volatile List<Server> servers = List.of();
 
     @Option(
             names = "--starter",
@@ -102,6 +110,7 @@ public final class WarmCommand implements Callable<Integer> {
     ///     created under it
     int run(Path parent) throws IOException {
         Path directory = Files.createTempDirectory(parent, "cw", FileModes.of("rwx--x--x"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUpAfterSignal(directory)));
         try {
             if (starter != null) StarterTraining.run(directory, starter);
             else if (baseOnly) BaseTraining.run(features, directory);
@@ -111,8 +120,21 @@ public final class WarmCommand implements Callable<Integer> {
                     "carrel: could not complete the trial run that builds the Java startup cache: " + failed);
         } finally {
             delete(directory);
+            finished.countDown();
         }
         return 0;
+    }
+
+    /// The `carrel` script ends a slow run with SIGTERM, and sessions would outlive their server.
+    private void cleanUpAfterSignal(Path directory) {
+        if (Files.notExists(directory)) return;
+        try {
+            for (Server server : servers) server.agent().stopAll(END, Duration.ZERO);
+            // Without sessions, the run ends early and deletes the directory after its servers have stopped writing.
+            if (!finished.await(CLEANUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) delete(directory);
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            System.err.println("carrel: could not remove the trial run in " + directory + ": " + failed);
+        }
     }
 
     /// Warms up this JVM before it takes over in a hot restart, so that it is not slow in its first minute. The
@@ -143,16 +165,19 @@ public final class WarmCommand implements Callable<Integer> {
         withServer(features, directory.resolve("a"), new DemoNode(1, 2), key, first -> {
             try {
                 withServer(features, directory.resolve("b"), new DemoNode(2, 2), key, second -> {
+                    servers = List.of(first, second);
                     try {
                         awaitMember(first);
                         awaitMember(second);
                         exercise(first, directory);
                     } finally {
-                        second.agent().stopAll(new End.Stopped("the end of the training run"), SHUTDOWN_TIMEOUT);
+                        second.agent().stopAll(END, SHUTDOWN_TIMEOUT);
+                        servers = List.of(first);
                     }
                 });
             } finally {
-                first.agent().stopAll(new End.Stopped("the end of the training run"), SHUTDOWN_TIMEOUT);
+                first.agent().stopAll(END, SHUTDOWN_TIMEOUT);
+                servers = List.of();
             }
         });
     }
