@@ -120,8 +120,10 @@ public final class UpgradeCommand implements Callable<Integer> {
                 + ProgramVersion.current());
         Process started = start(running);
         Deque<String> last = new ArrayDeque<>();
-        try (BufferedReader lines = started.inputReader(StandardCharsets.UTF_8)) {
+        try (BufferedReader lines = started.inputReader(StandardCharsets.UTF_8);
+                PreparationWatch watch = new PreparationWatch(started.toHandle())) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                watch.accept(line);
                 if (line.startsWith("carrel: ")) System.out.println(line);
                 if (line.contains(" took over from ")) return 0;
                 last.addLast(line);
@@ -131,8 +133,9 @@ public final class UpgradeCommand implements Callable<Integer> {
         int status = started.waitFor();
         for (String line : last) if (!line.startsWith("carrel: ")) System.err.println(line);
         if (status == KILLED_STATUS)
-            System.err.println("carrel: the new process was killed. If it timed out without making progress,"
-                    + " Carrel's log says so. Otherwise, check whether the machine ran out of memory");
+            System.err.println(
+                    "carrel: the new process was killed. If it timed out without making progress,"
+                            + " Carrel's log or the output above says so. Otherwise, check whether the machine ran out of memory");
         throw new StartException("the new process exited with status " + status + "; the old process "
                 + (ProcessHandle.of(running.pid()).isPresent()
                         ? running.pid() + " is still running"

@@ -27,6 +27,8 @@ import picocli.CommandLine.Spec;
 public final class TakeOver {
     private static final Logger log = LoggerFactory.getLogger(TakeOver.class);
     private static final TakeOver NONE = new TakeOver(Optional.empty());
+    private static final String READY = "ready; taking over the connections";
+    private static final String STARTING_NORMALLY = "; starting normally";
 
     private final Optional<Predecessor> predecessor;
     private final List<HandedConnection> handedConnections = new ArrayList<>();
@@ -54,7 +56,7 @@ public final class TakeOver {
             Optional<Predecessor> running = Predecessor.requestHandover(
                     controlSocket(settings), ProgramVersion.current().toString());
             if (running.isEmpty()) {
-                print("no Carrel process is using " + settings.stateDirectory() + "; starting normally");
+                print("no Carrel process is using " + settings.stateDirectory() + STARTING_NORMALLY);
                 return NONE;
             }
             boolean root = Privileges.isRoot();
@@ -113,7 +115,7 @@ public final class TakeOver {
     /// dies during the transfer, the new process starts normally.
     void receive() throws IOException, StartException {
         if (predecessor.isEmpty()) return;
-        print("ready; taking over the connections");
+        print(READY);
         try {
             busy = predecessor.get().receive(handedConnections);
         } catch (Predecessor.RefusedException refused) {
@@ -165,6 +167,11 @@ public final class TakeOver {
         fallback.ifPresent(log::error);
         PredecessorSessionLeases staying = PredecessorSessionLeases.attachTo(server);
         Threads.startDaemon("predecessor", () -> before.receiveRemaining(server.gateway()::adopt, staying::update));
+    }
+
+    /// Returns whether a process that has printed this line may be serving clients.
+    public static boolean endsPreparation(String line) {
+        return line.contains(READY) || line.contains(STARTING_NORMALLY);
     }
 
     public static void print(String line) {
