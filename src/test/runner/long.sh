@@ -41,7 +41,7 @@ find_scenario() { # $1: name
 typed_parameters() { printf %s "$parameters" | sed 's/-Dcarrel\.//g'; }
 
 # A series (series.sh) has already installed the common packages and built everything.
-is_in_series() { [ -n "${CARREL_TEST_SERIES_LOGS:-}" ]; }
+is_in_series() { [ -n "$SERIES_LOGS" ]; }
 
 run_scenario() { # $1: name
     find_scenario "$1"
@@ -255,7 +255,7 @@ need_dist() {
 }
 
 dist_once() {
-    [ -f "$SERIES/.dist" ] || "$ROOT/carrel" dist
+    [ -f "$SERIES/.dist" ] || "$ROOT/carrel" dist || exit # `set -e` is off in `need_dist && ...`
     touch "$SERIES/.dist"
 }
 

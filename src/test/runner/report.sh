@@ -2,8 +2,10 @@
 # The output of a test run: a progress line, the failures with their logs, the skipped tests and a summary.
 # ResultRecorder appends one line for each test to results.tsv: outcome, class, method, detail.
 
-RESULTS=${CARREL_TEST_SERIES_LOGS:-$TARGET}/test-results
-CLASS_LOGS=${CARREL_TEST_SERIES_LOGS:-$TARGET}/surefire-reports
+SERIES_LOGS=${CARREL_TEST_SERIES_LOGS:-}
+unset CARREL_TEST_SERIES_LOGS # A Carrel that inherited this variable would warn about an unknown setting.
+RESULTS=${SERIES_LOGS:-$TARGET}/test-results
+CLASS_LOGS=${SERIES_LOGS:-$TARGET}/surefire-reports
 MAX_FAILURES_SHOWN=10
 MAX_LOG_LINES=40
 # Without a terminal, each progress report is a line of its own.
