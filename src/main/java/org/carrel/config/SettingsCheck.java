@@ -131,6 +131,7 @@ public final class SettingsCheck {
         Loaded loaded = configuration.load();
         SettingsReport report = loaded.report();
         String summary = "";
+        List<String> sessionResults = List.of();
         if (loaded instanceof Loaded.Usable(var settings, var _)) {
             SourcePosition where = SourcePosition.of(configuration.name());
             SettingsReport.Collector more = new SettingsReport.Collector();
@@ -162,7 +163,8 @@ public final class SettingsCheck {
                     .toList();
             warnOfOtherEngines(settings, apps, where, more);
             List<String> trialSummary = new ArrayList<>(checks.tryEngine(settings, ownApps, more));
-            trialSummary.addAll(checks.trySessions(settings, apps, more));
+            sessionResults = checks.trySessions(settings, apps, more);
+            trialSummary.addAll(sessionResults);
             for (App app : ownApps)
                 checks.startProblem(app)
                         .filter(reason -> app.source().isEmpty()) // The app's source has not been fetched yet.
@@ -196,7 +198,10 @@ public final class SettingsCheck {
         text.append(configuration.name()).append(": ");
         text.append(pluralize(report.count(Severity.ERROR), "error")).append(", ");
         text.append(pluralize(report.count(Severity.WARNING), "warning")).append('\n');
-        if (!report.hasErrors()) text.append(summary);
+        // An unrelated error must not look like a failed trial.
+        if (report.hasErrors())
+            sessionResults.forEach(line -> text.append("  ").append(line).append('\n'));
+        else text.append(summary);
         return new Outcome(report.hasErrors() ? 1 : 0, report, text.toString());
     }
 

@@ -139,8 +139,11 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         try {
             return UsersFileContent.parse(text(file));
         } catch (IOException failure) {
-            return new UsersFileContent(
-                    Map.of(), List.of(new Fault(0, "could not read the users file: " + describe(failure))));
+            // A command may run as any user. Giving the file to that user's group would lock the server out.
+            String reason = failure instanceof AccessDeniedException
+                    ? "permission denied; run this command with sudo, or as the user who starts Carrel"
+                    : describe(failure);
+            return new UsersFileContent(Map.of(), List.of(new Fault(0, "could not read the users file: " + reason)));
         }
     }
 

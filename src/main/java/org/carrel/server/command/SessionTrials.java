@@ -59,10 +59,17 @@ record SessionTrials(Settings settings, KindRegistry kinds, SourcePosition where
     private Optional<App> findStartable(String id, List<App> apps) {
         Optional<App> app =
                 apps.stream().filter(it -> it.id().value().equals(id)).findAny();
-        Optional<String> obstacle;
-        if (!runsSessions()) obstacle = Optional.of("this node runs no sessions on its own machine");
-        else if (app.isEmpty()) obstacle = Optional.of("it is not in this settings file or its apps directory");
-        else obstacle = AppTrial.obstacle(app.get());
+        if (app.isEmpty()) {
+            report(
+                    true,
+                    "--start cannot try " + id + ", because this settings file and its apps directory have"
+                            + " no valid app of that name; check the name, and fix any errors in the app's settings."
+                            + " Start a published app or an app from a revision in the portal");
+            return app;
+        }
+        Optional<String> obstacle = runsSessions()
+                ? AppTrial.obstacle(app.get())
+                : Optional.of("this node runs no sessions on its own machine");
         String command = app.flatMap(App::service).isPresent() ? "launch" : "start";
         obstacle.ifPresent(reason -> report(
                 true,

@@ -67,8 +67,17 @@ public final class UpgradeCommand implements Callable<Integer> {
         } catch (IOException | RuntimeException failed) {
             throw StartException.of(failed);
         }
-        throw new StartException("no running Carrel was found (checked " + describeSockets()
-                + "). Specify its location with --config FILE or --state DIR, or start Carrel with `carrel up`");
+        throw new StartException(
+                "no running Carrel was found (checked " + describeSockets() + "). " + notFoundAdvice());
+    }
+
+    String notFoundAdvice() {
+        if (state == null
+                && features.configuration(Optional.ofNullable(config)).load() instanceof Loaded.Unusable(var report))
+            return "The state directory is unknown, because the settings could not be loaded."
+                    + " Fix these errors, or use --state DIR:\n"
+                    + report.pretty().stripTrailing();
+        return "Specify its location with --config FILE or --state DIR, or start Carrel with `carrel up`";
     }
 
     private List<Path> controlSockets() {

@@ -115,7 +115,14 @@ class CheckCommandTest {
 
     @Test
     void an_unknown_app_cannot_be_started() throws Exception {
-        assertThat(check("log: plain", "--start", "a")).contains("it is not in this settings file");
+        assertThat(check("log: plain", "--start", "a")).contains("no valid app of that name", "check the name");
+        assertThat(exit).isOne();
+    }
+
+    @Test
+    void an_error_in_an_app_does_not_hide_the_trials_result() throws Exception {
+        Files.writeString(Files.createDirectories(directory.resolve("apps/a")).resolve("carrel.yaml"), "memroy: 1G");
+        assertThat(check("log: plain")).contains("unknown key").endsWith("  ran a trial session\n");
         assertThat(exit).isOne();
     }
 
