@@ -13,6 +13,8 @@ import websocket
 
 NODE = "127.0.0.1:8080"
 TIMEOUT_SECONDS = 600
+# Under emulation, waking the privileged starter can take most of the default start-timeout. A later start finds it awake.
+MAX_STARTS = 3
 
 
 def call(path, authorization, body=None):
@@ -24,11 +26,14 @@ def call(path, authorization, body=None):
 
 password = "Basic " + base64.b64encode(sys.argv[1].encode()).decode()
 token = "Bearer " + call("tokens", password, {"scopes": ["use"]})["token"]
-session = call("sessions", token, {"app": "counter"})
-while session["state"] != "ready":
-    assert session["state"] != "ended", session
-    time.sleep(2)
-    session = call("sessions/" + session["id"], token)
+for attempt in range(MAX_STARTS):
+    session = call("sessions", token, {"app": "counter"})
+    while session["state"] not in ("ready", "ended"):
+        time.sleep(2)
+        session = call("sessions/" + session["id"], token)
+    if "not ready within" not in (session.get("reason") or ""):
+        break
+assert session["state"] == "ready", session
 
 page = websocket.create_connection(f"ws://{NODE}/s/{session['id']}/websocket/", TIMEOUT_SECONDS, header={"Authorization": token})
 page.send(json.dumps({"method": "init", "data": {}}))

@@ -30,7 +30,8 @@ import org.carrel.server.host.SystemService;
 /// @param settings the settings in the machine's own file
 record JoinedService(SystemService service, Path file, Settings settings, PrintStream out) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(90);
+    /// An emulated arm64 node needed two minutes. Repeating the command would not help, because it restarts the node.
+    private static final Duration PEER_TIMEOUT = Duration.ofMinutes(4);
     private static final Duration REVISION_TIMEOUT = Duration.ofMinutes(10);
     /// A node that has heard of no revision this long after it found its peers assumes that there is none.
     private static final Duration REPLICATION_TIME = Duration.ofSeconds(10);
