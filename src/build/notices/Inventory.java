@@ -28,7 +28,7 @@ final class Inventory {
         List<Credit> credits = Credit.readAll(Path.of(args[1], "credits.txt"));
         Path release = Path.of(args[2]);
         List<Path> unlisted = findJars(release.resolve("program/lib"));
-        Notices notices = new Notices(bom);
+        Notices notices = new Notices(bom, Attribution.readAll(Path.of(args[1], "attributions.txt")));
         for (JsonNode component : bom.get("components")) {
             ObjectNode library = (ObjectNode) component;
             Path file = takeJar(library, unlisted);
@@ -41,6 +41,7 @@ final class Inventory {
             notices.add(location, library, jar);
         }
         require(unlisted.isEmpty(), "Maven does not list " + unlisted);
+        require(notices.unusedPatterns().isEmpty(), "no library matches " + notices.unusedPatterns());
 
         String introduction = Files.readString(Path.of(args[1], "introduction.txt"));
         Files.writeString(release.resolve("THIRD-PARTY-NOTICES.txt"), introduction + notices.text());

@@ -12,8 +12,12 @@ final class Notices {
     private final Map<String, String> standardTexts = new HashMap<>();
     private final List<String> texts = new ArrayList<>();
     private final StringBuilder entries = new StringBuilder();
+    private final List<Attribution> attributions;
+    private final List<Attribution> unused;
 
-    Notices(JsonNode bom) {
+    Notices(JsonNode bom, List<Attribution> attributions) {
+        this.attributions = attributions;
+        unused = new ArrayList<>(attributions);
         for (JsonNode license : bom.findValues("license")) {
             if (!license.has("text")) continue;
             byte[] text = Base64.getDecoder().decode(license.at("/text/content").asText());
@@ -30,9 +34,11 @@ final class Notices {
         // The files in a jar take precedence. The Maven plugin has no usable text of the GPL with Classpath Exception.
         addLicenses("", library, jar.legalFiles().isEmpty());
         jar.legalFiles().forEach((name, text) -> line("File", name + cite(text)));
+        addAttributions("", library);
         for (JsonNode part : library.path("components")) {
             line("Contains", part.path("name").asText() + " " + part.path("version").asText());
             addLicenses("  ", part, true);
+            addAttributions("  ", part);
         }
     }
 
@@ -41,6 +47,18 @@ final class Notices {
         for (int i = 0; i < texts.size(); i++)
             all.append("\n[" + (i + 1) + "] " + "=".repeat(100) + "\n\n" + texts.get(i) + "\n");
         return all.toString();
+    }
+
+    List<String> unusedPatterns() {
+        return unused.stream().map(Attribution::namePattern).toList();
+    }
+
+    private void addAttributions(String indent, JsonNode component) {
+        for (Attribution attribution : attributions) {
+            if (!component.path("name").asText().matches(attribution.namePattern())) continue;
+            line(indent + "Notice", cite(attribution.text()));
+            unused.remove(attribution);
+        }
     }
 
     private void addLicenses(String indent, JsonNode component, boolean withStandardText) {
