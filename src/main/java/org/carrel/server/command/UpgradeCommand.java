@@ -127,7 +127,10 @@ public final class UpgradeCommand implements Callable<Integer> {
                     + "; run the upgrade as that user, not as uid " + uid);
         TakeOver.print("process " + running.pid() + " is running version " + running.version() + "; starting version "
                 + ProgramVersion.current());
-        Process started = start(running);
+        return awaitSuccessor(start(running), running);
+    }
+
+    static int awaitSuccessor(Process started, Me running) throws IOException, StartException, InterruptedException {
         Deque<String> last = new ArrayDeque<>();
         try (BufferedReader lines = started.inputReader(StandardCharsets.UTF_8);
                 PreparationWatch watch = new PreparationWatch(started.toHandle())) {
@@ -135,6 +138,10 @@ public final class UpgradeCommand implements Callable<Integer> {
                 watch.accept(line);
                 if (line.startsWith("carrel: ")) System.out.println(line);
                 if (line.contains(" took over from ")) return 0;
+                if (line.strip().startsWith("Carrel is at ")) {
+                    reportNormalStart(started, running);
+                    return 0;
+                }
                 last.addLast(line);
                 if (last.size() > MAX_TAIL_LINES) last.removeFirst();
             }
@@ -150,6 +157,13 @@ public final class UpgradeCommand implements Callable<Integer> {
                         ? running.pid() + " is still running"
                         : running.pid() + " has also exited. Start Carrel again with: carrel "
                                 + String.join(" ", running.words())));
+    }
+
+    private static void reportNormalStart(Process started, Me running) {
+        // The service scripts read the new pid from this line.
+        TakeOver.print(started.pid() + " took over from " + running.pid() + ", which had already exited");
+        TakeOver.print("warning: the new process could not inherit the old process's output, so its log is discarded."
+                + " Stop and start Carrel to get a log again");
     }
 
     /// Starts the new process in its own Unix session, so that it keeps running after this terminal closes.
