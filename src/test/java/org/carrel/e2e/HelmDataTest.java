@@ -26,6 +26,8 @@ class HelmDataTest {
     private static final String OLD_CHART = "16089a64";
 
     private static final String BACKUP = "helm-backup.md";
+    private static final String CHOOSE_BACKUP = "backup=$(echo backup-*[0-9])\n";
+    private static final String RESTORE_HOMES = CHOOSE_BACKUP + "sh copy-homes restore carrel-sessions $backup/homes";
     private static final String SESSIONS = "kubectl -n carrel-sessions ";
     /// The uid is one that OpenShift could assign.
     private static final String VALUES = """
@@ -64,11 +66,12 @@ class HelmDataTest {
         assertPolicySelectsAllSessions(3);
 
         guide.run(BACKUP, "age-keygen -o");
-        assertThat(guide.run(BACKUP, "copy-homes save")).contains("saved carrel-home-ada", "saved carrel-home-ben");
+        backUp();
         restoreInPlace();
         assertDeletingTheApplicationKeepsData();
         restoreFromNothing();
         repeatInterruptedRestoreOfHomes();
+        extractIntoHomeThatWasCreatedAgain();
     }
 
     private void installOldChart() throws Exception {
@@ -123,6 +126,15 @@ class HelmDataTest {
                 .isEqualTo(guide.shell(SESSIONS + "get pods -o name"));
     }
 
+    /// The restores use the first backup, which a failed second backup must leave intact.
+    private void backUp() throws Exception {
+        String commands = HelmGuide.block(BACKUP, "copy-homes save");
+        assertThat(guide.shell(commands)).contains("saved carrel-home-ada", "saved carrel-home-ben");
+        assertThatThrownBy(() -> guide.shell(commands.replace("carrel-sessions", "default")))
+                .hasMessageContaining("found no homes");
+        assertThat(guide.shell("echo backup-*")).matches("backup-[-0-9]+ backup-[-0-9]+\\.partial");
+    }
+
     private void restoreInPlace() throws Exception {
         guide.carrel("user", "add", "latecomer");
         String pod = start("ben", "default");
@@ -144,7 +156,7 @@ class HelmDataTest {
     private void restoreFromNothing() throws Exception {
         guide.deleteNamespaces();
         guide.shell(guide.block("helm install").replaceFirst("helm install.*", ""));
-        guide.run(BACKUP, "key.tar");
+        runWithBackup("key.tar");
         assertThat(restore()).contains("restored carrel-home-ada", "restored carrel-home-ben");
         for (String user : tokens.keySet())
             assertThat(inHome(start(user, "default"), "echo again >>.work/file; cat .work/file"))
@@ -154,14 +166,33 @@ class HelmDataTest {
 
     /// The claim is marked as an interrupted restore leaves it. A damaged archive must not stop the other homes.
     private void repeatInterruptedRestoreOfHomes() throws Exception {
-        guide.shell(SESSIONS + "label pvc --all org.carrel.restoring=true; truncate -s 20 backup/homes/*-ada-*.gz");
-        assertThatThrownBy(() -> guide.shell("sh copy-homes restore carrel-sessions backup/homes"))
+        guide.shell(SESSIONS + "label pvc --all org.carrel.restoring=true; truncate -s 20 backup-*/homes/*-ada-*.gz");
+        assertThatThrownBy(() -> guide.shell(RESTORE_HOMES))
                 .hasMessageContainingAll("completely: carrel-home-ada", "restored carrel-home-ben");
         assertThat(inHome(start("ben", "default"), "cat .work/file")).isEqualTo("ben");
+        assertThatThrownBy(() -> start("ada", "second")).hasMessageContaining("not fully restored");
+    }
+
+    /// Without its origin, the restored claim looks as if Carrel had created it again.
+    private void extractIntoHomeThatWasCreatedAgain() throws Exception {
+        String pod = start("ben", "default");
+        inHome(pod, "echo newer >.work/file");
+        String claim = guide.shell("basename backup-*/homes/*-ben-*.yaml .yaml");
+        assertThat(guide.shell(RESTORE_HOMES + " " + claim)).contains("kept " + claim);
+        guide.shell(SESSIONS + "annotate pvc " + claim + " org.carrel.origin-");
+        assertThatThrownBy(() -> guide.shell(RESTORE_HOMES + " " + claim))
+                .hasMessageContainingAll("was created again", "copy-homes extract");
+        guide.shell(
+                CHOOSE_BACKUP + HelmGuide.block(BACKUP, "copy-homes extract").replace("CLAIM", claim));
+        assertThat(inHome(pod, "cat .work/file restored-*/.work/file")).isEqualTo("newer\nben");
+    }
+
+    private String runWithBackup(String phrase) throws Exception {
+        return guide.shell(CHOOSE_BACKUP + guide.withTestNames(HelmGuide.block(BACKUP, phrase)));
     }
 
     private String restore() throws Exception {
-        String output = guide.run(BACKUP, "maintenance=true");
+        String output = runWithBackup("maintenance=true");
         assertThat(output)
                 .contains("/etc/carrel/users was not restored", "back them up separately")
                 .doesNotContain("Warning");

@@ -81,7 +81,7 @@ final class HelmGuide {
                 .orElseThrow();
     }
 
-    private String withTestNames(String text) {
+    String withTestNames(String text) {
         return text.replace("VERSION", version)
                 .replace("registry.example.org", KubernetesCluster.REGISTRY)
                 .replaceAll("example\\.(org|net)", "localhost");

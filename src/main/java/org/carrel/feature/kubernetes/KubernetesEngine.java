@@ -81,6 +81,9 @@ final class KubernetesEngine implements Engine {
         try {
             creation.advance();
             pod.start(Optional.empty());
+        } catch (LaunchException e) {
+            pods.untrack(id);
+            throw e;
         } catch (IOException e) {
             if (e instanceof KubernetesRefusal refusal && !refusal.isTemporary() && !creation.hasPod()) {
                 pods.untrack(id);

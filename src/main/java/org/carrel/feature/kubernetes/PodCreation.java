@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.carrel.domain.text.Message;
 import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
+import org.carrel.launch.LaunchException;
 
 /// Creates a session's objects in an order that is safe to interrupt and to repeat.
 ///
@@ -18,6 +19,8 @@ import org.carrel.feature.kubernetes.client.NamespaceApi;
 /// owner, and the kubelet never has to retry its mount. If a delayed request creates the pod again after its session
 /// has ended, nothing removes the gate, and that pod never runs.
 final class PodCreation {
+    /// The chart's script `copy-homes` overwrites the files in a claim that has this label.
+    private static final String RESTORING_LABEL = "org.carrel.restoring";
 
     private final NamespaceApi api;
     private final SessionManifests manifests;
@@ -32,7 +35,7 @@ final class PodCreation {
     }
 
     /// Runs the steps that have not succeeded yet.
-    void advance() throws IOException, InterruptedException {
+    void advance() throws IOException, LaunchException, InterruptedException {
         if (metadata.isEmpty()) {
             ensureClaim();
             metadata = Optional.of(api.createOrGet("pods", manifests.pod()).path("metadata"));
@@ -50,13 +53,20 @@ final class PodCreation {
         return metadata.isPresent();
     }
 
-    private void ensureClaim() throws IOException, InterruptedException {
+    private void ensureClaim() throws IOException, LaunchException, InterruptedException {
         Optional<JsonNode> claim = manifests.claim();
         if (claim.isEmpty()) return;
-        Optional<JsonNode> existing =
-                api.find(CLAIMS + "/" + claim.get().at("/metadata/name").asText());
-        if (existing.isPresent()) onExistingClaim.accept(existing.get());
-        else api.createOrGet(CLAIMS, claim.get());
+        String name = claim.get().at("/metadata/name").asText();
+        Optional<JsonNode> existing = api.find(CLAIMS + "/" + name);
+        existing.ifPresent(onExistingClaim);
+        JsonNode stored = existing.isPresent() ? existing.get() : api.createOrGet(CLAIMS, claim.get());
+        if (stored.at("/metadata/labels").has(RESTORING_LABEL))
+            throw new LaunchException(
+                    Message.of(
+                            "kubernetes.restoring",
+                            "your home directory is not fully restored; try again later, or ask an administrator to finish restoring {claim}",
+                            name),
+                    null);
     }
 
     private void createSecret(String podUid) throws IOException, InterruptedException {

@@ -17,6 +17,7 @@ import org.carrel.domain.session.Termination.Cause;
 import org.carrel.domain.text.Message;
 import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
+import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -116,6 +117,8 @@ final class TrackedPod {
             try {
                 creation.advance();
                 return;
+            } catch (LaunchException e) {
+                failStart(e.message());
             } catch (IOException e) {
                 if (e instanceof KubernetesRefusal refusal && !refusal.isTemporary() && ++refusals == MAX_REFUSALS)
                     failStart(PodCreation.explain(refusal));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.carrel.feature.kubernetes.PodSessions.SLEEP;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +107,28 @@ class KubernetesEngineTest {
         for (int i = 0; i < 2; i++) sessions.engine().remove(sessions.submitAs("user1~0", "", SLEEP));
         assertThat(server.requests).containsOnlyOnce("POST persistentvolumeclaims");
         assertThat(server.paths()).singleElement().asString().startsWith("persistentvolumeclaims/");
+    }
+
+    @Test
+    void a_home_is_refused_until_its_restore_has_finished() throws Exception {
+        sessions.engine().remove(sessions.submitAs("user1~0", "", SLEEP));
+        String path = server.paths().getFirst();
+        JsonNode claim = server.get(path).deepCopy();
+        claim.withObject("/metadata/labels").put("org.carrel.restoring", "true");
+        server.put(path, claim.toString());
+        assertThatThrownBy(() -> sessions.submitAs("user1~0", "", SLEEP))
+                .isInstanceOf(LaunchException.class)
+                .hasMessageContaining("finish restoring carrel-home-user1");
+
+        server.override("GET persistentvolumeclaims", new Response(503, ""));
+        SessionId retried = sessions.submitAs("user1~0", "", SLEEP);
+        server.clearOverrides();
+        sessions.awaitTermination(retried, Cause.CANNOT_START, "not fully restored");
+        assertThat(server.paths()).containsExactly(path);
+
+        claim.withObject("/metadata/labels").remove("org.carrel.restoring");
+        server.put(path, claim.toString());
+        run(sessions.submitAs("user1~0", "", SLEEP));
     }
 
     @Test
