@@ -21,6 +21,7 @@ final class RevocationAwareSslEngine extends SSLEngine {
     private final RevokedNodeList revokedNodes;
     private final BooleanSupplier isStale;
     private volatile long checkedVersion;
+    private volatile boolean isAborted;
 
     /// @param isStale tests before each write whether to abort the connection. Reads need no test, because waiting
     ///     on a stale connection costs nothing
@@ -42,17 +43,24 @@ final class RevocationAwareSslEngine extends SSLEngine {
                 if (presented instanceof X509Certificate certificate
                         && Peer.of(certificate)
                                 .filter(peer -> revokedNodes.isRevoked(peer.node()))
-                                .isPresent()) throw new SSLException("the peer node has been revoked");
+                                .isPresent()) throw abort("the peer node has been revoked");
         } catch (SSLPeerUnverifiedException unverified) {
             // The handshake has not finished yet.
         }
         checkedVersion = now;
     }
 
+    /// A failed engine must report that it is done. Otherwise, Pekko retries a handshake's write recursively, until a
+    /// stack overflow takes this node out of the cluster.
+    private SSLException abort(String reason) {
+        isAborted = true;
+        return new SSLException(reason);
+    }
+
     @Override
     public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer to) throws SSLException {
         checkNotRevoked();
-        if (isStale.getAsBoolean()) throw new SSLException("the peer has not responded within the timeout");
+        if (isStale.getAsBoolean()) throw abort("the peer has not responded within the timeout");
         return engine.wrap(sources, offset, length, to);
     }
 
@@ -74,7 +82,7 @@ final class RevocationAwareSslEngine extends SSLEngine {
 
     @Override
     public boolean isInboundDone() {
-        return engine.isInboundDone();
+        return isAborted || engine.isInboundDone();
     }
 
     @Override
@@ -84,7 +92,7 @@ final class RevocationAwareSslEngine extends SSLEngine {
 
     @Override
     public boolean isOutboundDone() {
-        return engine.isOutboundDone();
+        return isAborted || engine.isOutboundDone();
     }
 
     @Override

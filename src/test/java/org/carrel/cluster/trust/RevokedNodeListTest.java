@@ -257,6 +257,16 @@ class RevokedNodeListTest {
     }
 
     @Test
+    void a_tls_engine_that_is_aborted_during_its_handshake_is_done() throws Exception {
+        SSLEngine engine = node("two").mutual(Role.ALL).engine(true, "one", 1, () -> true);
+        engine.beginHandshake();
+        assertThatThrownBy(() -> engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(64 << 10)))
+                .isInstanceOf(SSLException.class);
+        assertThat(engine.isOutboundDone()).isTrue();
+        assertThat(engine.isInboundDone()).isTrue();
+    }
+
+    @Test
     void a_tls_engine_fails_instead_of_writing_to_an_unresponsive_peer() throws Exception {
         AtomicBoolean stale = new AtomicBoolean();
         TlsEndpoint server = new TlsEndpoint(node("one").mutual(Role.ALL).engine(false, "two", 1, () -> false));
