@@ -27,6 +27,14 @@ public record PublishPeers(Supplier<ContentPeers> peers) {
         return peers.get().reachable();
     }
 
+    /// Returns whether the cluster has other nodes, reachable or not.
+    boolean exist() {
+        View view = view();
+        return !view.others().isEmpty()
+                || !view.absent().isEmpty()
+                || !peers.get().followed().get().isEmpty();
+    }
+
     /// Returns this node's position among all nodes, ordered by name.
     int position() {
         View view = view();

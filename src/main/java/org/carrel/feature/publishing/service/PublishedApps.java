@@ -25,6 +25,7 @@ import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -127,6 +128,7 @@ public record PublishedApps(
 
     @Override
     public PublishedApp find(Principal who, String name) throws PublishRefusal {
+        if (Published.GUID.matcher(name).matches()) shared.awaitIssued(() -> store().findIncludingDeleted(name));
         return shared.awaitPresent(() -> named(managed(who), name))
                 .orElseThrow(() -> who.callingItem()
                         .map(items::notWritable)
@@ -455,7 +457,7 @@ public record PublishedApps(
     public Deployment deploy(Actor actor, String app, OptionalInt version, boolean activates)
             throws PublishRefusal, InterruptedException {
         PublishedApp named = findWritable(actor, app);
-        PublishedApp found = shared.awaitPresent(() -> store().find(named.guid())
+        PublishedApp found = shared.awaitIssued(() -> store().find(named.guid())
                         .filter(it -> version.isEmpty()
                                 || it.history().version(version.getAsInt()).isPresent()))
                 .orElse(named);
@@ -464,8 +466,8 @@ public record PublishedApps(
                         : found.history().versions().stream().findFirst())
                 .orElseThrow(() -> new PublishRefusal(
                         404,
-                        "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT
-                                + " versions are kept"));
+                        "this version of the app does not exist, or has not reached this server yet;"
+                                + " only the newest " + VersionHistory.VERSIONS_KEPT + " versions are kept"));
         UserId user = nameOf(actor.who());
         requireSandboxedPins(actor);
         if (actor.isItem()) requireOwnPin(actor, wanted);
@@ -511,9 +513,11 @@ public record PublishedApps(
             throws PublishRefusal, InterruptedException {
         requireGateway();
         Duration bounded = wait.compareTo(PublishService.MAX_WAIT) < 0 ? wait : PublishService.MAX_WAIT;
-        PublishedApp app = shared.awaitPresent(() -> managed(who).stream()
-                        .filter(it -> it.history().deployment(id).isPresent())
-                        .findFirst())
+        Predicate<PublishedApp> hasDeployment =
+                it -> it.history().deployment(id).isPresent();
+        shared.awaitIssued(() -> store().all().stream().filter(hasDeployment).findFirst());
+        PublishedApp app = shared.awaitPresent(
+                        () -> managed(who).stream().filter(hasDeployment).findFirst())
                 .orElseThrow(() -> new PublishRefusal(404, "the deployment does not exist, or its app was deleted"));
         return deployments.task(app, app.history().deployment(id).orElseThrow(), Math.max(first, 0), bounded, isClient);
     }

@@ -3,6 +3,7 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.carrel.base.file.WriteFault;
@@ -15,16 +16,28 @@ import org.carrel.feature.publishing.model.PublishedApp;
 /// the change has been replicated.
 public record SynchronousAppStore(PublishedAppStore store, PublishPeers others) {
     private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(2);
+    /// Long enough for overloaded nodes to reconnect, and shorter than the timeouts of common proxies.
+    private static final Duration ISSUED_ID_TIMEOUT = Duration.ofSeconds(20);
 
-    /// Retries a lookup briefly until it finds a result. A client may have just created the app, version or
-    /// deployment through another gateway, and that change may not have reached this node yet.
+    /// Retries a lookup briefly until it finds a result. A client may have just created the app
+    /// through another gateway, and that change may not have reached this node yet.
     <T> Optional<T> awaitPresent(Supplier<Optional<T>> lookup) {
-        long until = System.nanoTime() + REPLICATION_TIMEOUT.toNanos();
+        return await(lookup, REPLICATION_TIMEOUT, () -> !others.reachableNodes().isEmpty());
+    }
+
+    /// Like [#awaitPresent], for an ID that a gateway gave to the client. Such an ID is rarely wrong, and clients do
+    /// not retry. This method therefore waits longer, even if the other nodes seem to be unreachable.
+    <T> Optional<T> awaitIssued(Supplier<Optional<T>> lookup) {
+        return await(lookup, ISSUED_ID_TIMEOUT, others::exist);
+    }
+
+    private <T> Optional<T> await(Supplier<Optional<T>> lookup, Duration timeout, BooleanSupplier mayArrive) {
+        long until = System.nanoTime() + timeout.toNanos();
         while (true) {
             long position = store.position();
             Optional<T> found = lookup.get();
             long left = until - System.nanoTime();
-            if (found.isPresent() || left <= 0 || others.reachableNodes().isEmpty()) return found;
+            if (found.isPresent() || left <= 0 || !mayArrive.getAsBoolean()) return found;
             try {
                 store.awaitAfter(position, Duration.ofNanos(left));
             } catch (InterruptedException closing) {

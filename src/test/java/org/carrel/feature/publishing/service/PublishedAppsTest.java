@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -374,12 +375,40 @@ class PublishedAppsTest {
     void a_gateway_waits_briefly_for_a_requested_app_to_be_replicated() throws Exception {
         lab.node(2).isPartitioned = true;
         PublishedApp made = at(1).create(BEN, "new", "");
-        FutureTask<PublishedApp> asked = new FutureTask<>(() -> at(2).find(BEN.who(), made.guid()));
-        Thread asking = Thread.ofPlatform().start(asked);
-        Await.until("it waits, or has given up", () -> asking.getState() != Thread.State.RUNNABLE);
+        assertThat(replicateDuring(() -> at(2).find(BEN.who(), "new"))).isEqualTo(made);
+    }
 
+    @Test
+    void a_gateway_that_has_lost_contact_waits_for_the_ids_that_another_gateway_issued() throws Exception {
+        lab.node(1).isUnreachable = true;
+        lab.node(3).isUnreachable = true;
+        lab.node(2).isPartitioned = true;
+        PublishedApp made = at(1).create(BEN, "new", "");
+        assertThat(replicateDuring(() -> at(2).find(BEN.who(), made.guid()))).isEqualTo(made);
+
+        OptionalInt version =
+                OptionalInt.of(at(1).upload(BEN, "new", bundle("one")).id());
+        assertThat(replicateDuring(() -> at(2).deploy(BEN, "new", version, true))
+                        .version())
+                .isEqualTo(version.getAsInt());
+
+        at(1).upload(BEN, "tides", bundle("two"));
+        String id = at(1).deploy(BEN, "tides", OptionalInt.empty(), true).id();
+        assertThat(replicateDuring(() -> at(2).watch(BEN.who(), id, 0, Duration.ZERO))
+                        .deployment()
+                        .id())
+                .isEqualTo(id);
+    }
+
+    /// Sends the records of node 1 to node 2 once the request is waiting or has failed.
+    private <T> T replicateDuring(Callable<T> request) throws Exception {
+        FutureTask<T> response = new FutureTask<>(request);
+        Thread thread = Thread.ofPlatform().start(response);
+        Await.until(
+                "the request waits or ends",
+                () -> response.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
         Stores.send(lab.node(1).store, true, lab.node(2).store, true);
-        assertThat(asked.get()).isEqualTo(made);
+        return response.get();
     }
 
     @Test
