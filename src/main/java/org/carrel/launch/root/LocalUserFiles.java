@@ -75,6 +75,7 @@ public final class LocalUserFiles implements UserFiles {
     /// Whether the last check refused the storage.
     private volatile boolean isRefused;
 
+    private volatile boolean hasTriedHome;
     private volatile boolean hasFailedToRemember;
     private volatile Optional<Alert> ownerProblem = Optional.empty();
 
@@ -240,7 +241,7 @@ public final class LocalUserFiles implements UserFiles {
         Path home = homePathForLaunch(user);
         if (request.keepsFiles()) return accessForLaunch(home, HOME_TIMEOUT, () -> home(request));
         try {
-            return timeouts.run(home, OPTIONAL_HOME_TIMEOUT, () -> home(request));
+            return timeouts.run(home, optionalHomeTimeout(), () -> home(request));
         } catch (FileTimeoutException | HomesStorage.Unavailable unavailable) {
             log.warn(
                     "starting the session without its home directory directory={} reason={}",
@@ -250,7 +251,15 @@ public final class LocalUserFiles implements UserFiles {
         } catch (IOException e) {
             throw new LaunchException(
                     "could not create the home directory of " + user + ": " + WriteFault.describe(e), e);
+        } finally {
+            hasTriedHome = true;
         }
+    }
+
+    /// The first access after the starter wakes up also loads classes. On a slow machine, that alone can take longer
+    /// than `OPTIONAL_HOME_TIMEOUT`.
+    Duration optionalHomeTimeout() {
+        return hasTriedHome ? OPTIONAL_HOME_TIMEOUT : START_TIMEOUT;
     }
 
     private <T> T accessForLaunch(Path path, Duration timeout, FileTimeouts.Work<T> work)

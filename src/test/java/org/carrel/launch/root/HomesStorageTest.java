@@ -97,6 +97,14 @@ class HomesStorageTest {
     }
 
     @Test
+    void only_the_first_session_of_a_new_starter_waits_longer_for_an_optional_home() throws Exception {
+        LocalUserFiles files = start(local);
+        assertThat(files.optionalHomeTimeout()).hasSeconds(5);
+        files.home(new HomeRequest(ADA, Optional.empty(), false), SessionDirectory.of(local, LauncherContract.newId()));
+        assertThat(files.optionalHomeTimeout()).hasMillis(500);
+    }
+
+    @Test
     void a_new_node_refuses_a_mount_point_from_fstab_until_it_is_mounted() throws Exception {
         Path fstab =
                 Files.writeString(root.resolve("fstab"), "# homes\nnas:/h " + shared.homes() + " nfs nofail 0 0\n");
