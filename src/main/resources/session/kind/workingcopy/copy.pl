@@ -9,6 +9,8 @@ my $MAX_FILE_BYTES = 64 << 20;
 my $MAX_BYTES = 128 << 20;
 my $MAX_ENTRIES = 5000;
 my $LIBRARIES = qr/^(\.git|\.venv|venv|renv|packrat|node_modules)\z/;
+# Where ContentStore unpacks an app of a revision. Such an app has no files in its parent directory.
+my $REVISION_APP = qr{/trees/[0-9a-f]{64}\z};
 
 my ($mode, @command) = @ARGV;
 my $original = readlink('/proc/self/cwd');
@@ -25,7 +27,10 @@ sub stays_in_place { $mode ne 'copy-all' && is_writable($_[0]) }
 
 # Links cannot replace a parent in which the app may create files, or whose entries are unknown. A sticky parent such as
 # /tmp is writable for everybody, not for the sake of this app.
-sub needs_real_parent { $mode eq 'keep-writable' && (!is_readable('..') || is_writable('..') && !-k '..') }
+sub needs_real_parent {
+  return $mode eq 'keep-writable' && $original !~ $REVISION_APP
+    && (!is_readable('..') || is_writable('..') && !-k '..');
+}
 
 sub names_in {
   opendir(my $directory, $_[0]) or return;

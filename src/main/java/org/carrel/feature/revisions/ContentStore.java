@@ -29,7 +29,7 @@ import org.carrel.domain.Digest;
 /// ```
 /// shared/DIGEST      archives of apps, app indexes, and the settings for agents
 /// gateways/DIGEST    the settings for gateways
-/// trees/DIGEST       one unpacked app
+/// trees/DIGEST       one unpacked app; `copy.pl` recognizes this path
 /// apps/DIGEST        an apps directory, which consists of links into `trees`
 /// ```
 ///

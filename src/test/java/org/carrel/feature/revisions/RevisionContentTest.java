@@ -62,6 +62,26 @@ class RevisionContentTest {
     }
 
     @Test
+    void an_unpacked_app_gets_a_working_copy_although_its_parent_cannot_be_listed() throws Exception {
+        // The session must not run as root, which can read and write everything.
+        String script = """
+                mkdir -m 777 tmp; chmod 755 .; chmod -R u-w "$1/"
+                [ "$(id -u)" != 0 ] || drop='setpriv --reuid 65534 --regid 65534 --clear-groups'
+                (export TMPDIR="$PWD/tmp"; cd "$1"; $drop perl - keep-writable sh -c 'cp app.R new; cat new' < "$0")
+                chmod -R u+w tmp "$1/"; rm -r tmp
+                """;
+        Path copy =
+                Path.of("src/main/resources/session/kind/workingcopy/copy.pl").toAbsolutePath();
+        Path unpacked = store.unpack(storeApp()).resolve("app");
+        Process shell = new ProcessBuilder("sh", "-c", script, copy.toString(), unpacked.toString())
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(shell.inputReader().readAllAsString()).isEqualTo("first");
+    }
+
+    @Test
     void a_private_file_stays_private() throws IOException {
         write("secret", "text", "rw-r-----");
         Path unpacked = store.unpack(storeApp()).resolve("app");
