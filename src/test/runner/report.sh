@@ -28,6 +28,7 @@ elapsed() {
 progress() {
     if [ -s "$RESULTS/results.tsv" ]; then printf '%s tests run, %s failed' "$(count '')" "$(count failed)"
     elif grep -qs 'T E S T S' "$RESULTS/maven.log"; then printf 'running the first test'
+    elif [ -n "$SERIES_LOGS" ]; then printf 'starting'
     else printf 'compiling'; fi
     printf ' (%s)' "$(elapsed)"
 }

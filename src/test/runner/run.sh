@@ -30,7 +30,7 @@ usage: ./carrel test [OPTION]...                Run the default tier, which cove
   --full         Run every test except the long scenarios.
   --rest         Run the tests of --full that are not in the default tier.
   --small        Run a long scenario at its smallest size.
-  --jobs=N       Run N long scenarios at a time (default: 1).
+  --jobs=N       Run N long scenarios at a time (default: 1). With more than one per core, tests time out.
   --keep-passed  With --long all, also skip the scenarios that passed on other code.
   --no-install   Install nothing. A missing package fails the run.
   --require-all  Fail instead of skipping a test that cannot run on this machine (default for root).
@@ -127,8 +127,9 @@ check_scripts() {
 
 # Runs Maven with its output in a file, and reports progress meanwhile. A failure sets the verdict.
 run_maven() {
+    # A Carrel that inherited the runner's variables would warn about unknown settings.
     # shellcheck disable=SC2086  # lists of options
-    mvn -B -ntp "$@" -Dspotless.check.skip=true ${require_all:+-Dcarrel.require=all} $parameters "-Dcarrel.results=$RESULTS" \
+    env -u CARREL_TEST_GITHUB -u CARREL_TEST_SCENARIO_LIMIT mvn -B -ntp "$@" -Dspotless.check.skip=true ${require_all:+-Dcarrel.require=all} $parameters "-Dcarrel.results=$RESULTS" \
         -Dmaven.test.redirectTestOutputToFile=true ${CARREL_MAVEN_OPTIONS:-} >>"$RESULTS/maven.log" 2>&1 </dev/null &
     maven=$!
     trap 'kill "$maven" 2>/dev/null; exit 130' INT TERM
