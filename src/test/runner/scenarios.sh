@@ -519,7 +519,7 @@ scenario_arm64() {
 # Fuzz each of Carrel's own parsers for ten minutes. Select some with parsers=http1,age.
 scenario_fuzz() { only_long junit ParserFuzzTest parsers=all "seconds=$(size 600 10)"; }
 
-# Build Carrel without courses, without pools and without notices, and run each demo.
+# Build Carrel without each removable feature, and run its demo.
 scenario_feature_removal() { junit FeatureRemovalTest; }
 
 # Record this commit's interfaces and stored state for the compatibility tests. Supply release=NAME.

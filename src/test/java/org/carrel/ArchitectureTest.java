@@ -134,6 +134,13 @@ class ArchitectureTest {
         assertNoDependency((from, to) -> areSiblings(FEATURE, from, to) && !to.matches("feature/[a-z]+/api/.*"));
     }
 
+    /// The scenario `feature-removal` builds Carrel without each of these.
+    @Test
+    void no_feature_needs_a_removable_feature() throws IOException {
+        assertNoDependency((from, to) -> areSiblings(FEATURE, from, to)
+                && to.matches("feature/(branches|courses|environments|folders|notices|pools)/.*"));
+    }
+
     @Test
     void folders_do_not_need_publishing() throws IOException {
         assertNoDependency((from, to) -> from.startsWith("feature/folders/") && to.startsWith("feature/publishing/"));

@@ -1,8 +1,8 @@
 package org.carrel.feature.courses.teaching;
 
 import java.util.List;
+import org.carrel.api.CourseGroupInfo;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.feature.courses.api.CourseGroupInfo;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

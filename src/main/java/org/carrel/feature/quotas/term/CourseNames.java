@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiException;
+import org.carrel.api.CourseGroupInfo;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.feature.courses.api.CourseGroupInfo;
 
 /// Translates between the names of courses and their groups.
 record CourseNames(List<CourseGroupInfo> courses) {

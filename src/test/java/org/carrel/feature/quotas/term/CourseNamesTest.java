@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import org.carrel.feature.courses.api.CourseGroupInfo;
+import org.carrel.api.CourseGroupInfo;
 import org.junit.jupiter.api.Test;
 
 class CourseNamesTest {

@@ -1,6 +1,4 @@
-package org.carrel.feature.courses.api;
-
-import org.carrel.api.ApiProtocol;
+package org.carrel.api;
 
 /// The group of a course's students.
 /// @param title the course's name, which its lecturer chooses and which need not be unique
