@@ -68,13 +68,22 @@ final class StarterSleep implements AutoCloseable {
         try {
             if (!agreesTo(new Request.PrepareSleep())) return false;
             HomesListing listing = HomesListing.read(homes, new StarterUserFiles(starter), timeouts);
-            if (!state.startSleep(minIdleTime, listing)) return false;
-            if (agreesTo(new Request.Sleep())) return true;
+            return state.startSleep(minIdleTime, listing) && exitOrCancel();
         } catch (IOException e) {
             log.debug("could not put the privileged starter to sleep reason={}", e.toString());
+            return false;
         }
-        state.cancelSleep();
-        return false;
+    }
+
+    /// Only the attempt that started a sleep may cancel it. Otherwise clients could connect to an exiting starter.
+    private boolean exitOrCancel() throws IOException {
+        boolean isExiting = false;
+        try {
+            isExiting = agreesTo(new Request.Sleep());
+            return isExiting;
+        } finally {
+            if (!isExiting) state.cancelSleep();
+        }
     }
 
     private boolean agreesTo(Request request) throws IOException {

@@ -133,13 +133,30 @@ class StarterSleepTest {
         }
     }
 
-    @Test
-    void a_client_that_is_connecting_prevents_sleep() throws Exception {
+    private HomesListing emptyListing() throws Exception {
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
-        HomesListing homes = HomesListing.read(
+        return HomesListing.read(
                 directories.homes(),
                 LocalProcessControl.ofOneUid(directories, Cgroups.none()).userFiles(),
                 new FileTimeouts());
+    }
+
+    @Test
+    void a_failed_attempt_does_not_cancel_an_earlier_sleep() throws Exception {
+        HomesListing homes = emptyListing();
+        StarterState state = new StarterState(OutputStream.nullOutputStream());
+        assertThat(state.startSleep(Duration.ZERO, homes)).isTrue();
+        try (StarterSleep sleep = StarterSleep.start(temporary.resolve("missing.sock"), state, temporary)) {
+            assertThat(sleep.trySleep(Duration.ZERO)).isFalse();
+        }
+        assertThat(state.startSleep(Duration.ZERO, homes))
+                .as("the exiting starter counts as awake")
+                .isFalse();
+    }
+
+    @Test
+    void a_client_that_is_connecting_prevents_sleep() throws Exception {
+        HomesListing homes = emptyListing();
         StarterState state = new StarterState(OutputStream.nullOutputStream());
         state.beforeConnect();
         assertThat(state.startSleep(Duration.ZERO, homes)).isFalse();
