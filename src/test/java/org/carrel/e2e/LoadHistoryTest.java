@@ -47,8 +47,6 @@ class LoadHistoryTest {
             assertThat(one.send("admin", "GET", API + "?period=year", "").statusCode())
                     .isEqualTo(400);
             checkStartsSurviveHotRestart(one, two);
-            // A node that is killed while it rejoins can drop out of the member list, and is then not reported.
-            cluster.awaitUp();
 
             BrowserContext context = Chromium.launchShell(playwright)
                     .newContext(new Browser.NewContextOptions()

@@ -41,7 +41,9 @@ final class MemberStates {
 
     /// Computes and returns the current state of every other node.
     /// @param members Pekko's member list, including this node
-    Map<NodeName, OtherNode> update(List<MemberInfo> members, Map<NodeId, GossipActor.NodeEntries> gossip) {
+    /// @param replaced the nodes that Pekko no longer lists or monitors; see `ReplacedMembers`
+    Map<NodeName, OtherNode> update(
+            List<MemberInfo> members, List<MemberInfo> replaced, Map<NodeId, GossipActor.NodeEntries> gossip) {
         Map<NodeName, OtherNode> all = new HashMap<>();
         Set<String> addresses = new HashSet<>();
         for (MemberInfo member : members) {
@@ -53,6 +55,10 @@ final class MemberStates {
             if (duplicate == null || !duplicate.state().acceptsSessions()) all.put(node.name(), node);
         }
         detectors.retainOnly(addresses);
+        for (MemberInfo member : replaced) {
+            NodeName name = uniqueName(member, all);
+            all.put(name, node(member, name, gossip));
+        }
         logChanges(all);
         last = Map.copyOf(all);
         return last;

@@ -69,6 +69,7 @@ final class MembershipRun {
     private final long minTimestamp;
     private final Candidate peerAddress;
     private final MemberStates memberStates;
+    private final ReplacedMembers replacedMembers;
     private final NodeGossip nodeGossip = new NodeGossip();
     private final Set<NodeId> subscribed = new HashSet<>();
     private final Set<Candidate> ownPeerAddresses = ConcurrentHashMap.newKeySet();
@@ -110,6 +111,7 @@ final class MembershipRun {
         this.address = address;
         this.minTimestamp = run << 32;
         memberStates = new MemberStates(parts.self().id(), parts.self().name(), detectors, parts.time());
+        replacedMembers = new ReplacedMembers(candidates::receivedClaims);
         peerAddress = new Candidate(address.getHostAddress(), parts.self().peerPort());
         ownPeerAddresses.add(peerAddress);
     }
@@ -282,10 +284,10 @@ final class MembershipRun {
     }
 
     private void tickAsMember(List<MemberInfo> members) throws IOException {
-        for (MemberInfo other : members)
-            if (!other.id().equals(parts.self().id()) && subscribed.add(other.id()))
-                pekkoCluster.subscribeTo(other.id());
-        Map<NodeName, OtherNode> others = memberStates.update(members, pekkoCluster.receivedGossip());
+        List<MemberInfo> replaced = replacedMembers.update(members, pekkoCluster.receivedGossip());
+        members.forEach(this::subscribeTo);
+        replaced.forEach(this::subscribeTo);
+        Map<NodeName, OtherNode> others = memberStates.update(members, replaced, pekkoCluster.receivedGossip());
         long now = System.nanoTime();
         long version = parts.localViews().current().version();
         boolean publishDue = now - publishedAt
@@ -310,6 +312,10 @@ final class MembershipRun {
             names.addAll(parts.views().current().absent());
             save(Optional.of(island), peerAddresses(others), names);
         }
+    }
+
+    private void subscribeTo(MemberInfo other) {
+        if (!other.id().equals(parts.self().id()) && subscribed.add(other.id())) pekkoCluster.subscribeTo(other.id());
     }
 
     private void updateAbsent(Map<NodeName, OtherNode> others) {
@@ -357,7 +363,9 @@ final class MembershipRun {
                 advertisement.roles(),
                 advertisement.homes(),
                 advertisement.incompleteApps());
-        Map<String, String> entries = nodeGossip.entries(parts.localViews().current(), details, phiByNode, ++heartbeat);
+        Map<String, String> entries =
+                new HashMap<>(nodeGossip.entries(parts.localViews().current(), details, phiByNode, ++heartbeat));
+        if (!entries.isEmpty()) entries.putAll(replacedMembers.gossipEntries());
         if (!entries.equals(publishedEntries)) pekkoCluster.publish(entries, minTimestamp);
         publishedEntries = entries;
     }
@@ -403,6 +411,7 @@ final class MembershipRun {
     }
 
     void forget(String nodeAddress) {
+        replacedMembers.forget(nodeAddress);
         pekkoCluster.markDown(nodeAddress);
     }
 }

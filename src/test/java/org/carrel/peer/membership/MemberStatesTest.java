@@ -56,7 +56,9 @@ class MemberStatesTest {
         now = NOON.plusSeconds(seconds);
         MemberInfo member = new MemberInfo(ID, N2, "10.0.0.2:7444", "it", 1, false, false, reachable);
         return states.update(
-                        List.of(member), Map.of(ID, new GossipActor.NodeEntries(gossipEntries(), System.nanoTime())))
+                        List.of(member),
+                        List.of(),
+                        Map.of(ID, new GossipActor.NodeEntries(gossipEntries(), System.nanoTime())))
                 .get(N2);
     }
 

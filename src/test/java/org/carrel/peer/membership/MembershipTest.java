@@ -111,6 +111,41 @@ class MembershipTest {
         }
     }
 
+    /// Pekko cannot admit the new run of n2 while n3 is unreachable, so n2 is certain to fail before it has rejoined.
+    @Test
+    @LongScenario("membership")
+    void a_node_that_fails_while_it_rejoins_stays_listed_until_it_is_forgotten() throws Exception {
+        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
+            List<MemberProcess> three = List.of(members.start(1, 2, 3), members.start(2, 1, 3), members.start(3, 1, 2));
+            MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
+            MemberProcess witness = three.getFirst();
+            long killed = System.currentTimeMillis();
+            three.get(1).kill();
+            three.get(2).kill();
+            MemberProcess restarted = members.start(2, 1);
+            long rejoining = awaitState(witness, killed, "n2", "joining");
+            restarted.kill();
+            awaitState(witness, rejoining, "n2", "unreachable");
+            assertThat(witness.forget("n3")).isEqualTo("Done");
+
+            MemberProcess newcomer = members.start(4, 1);
+            long listed = awaitState(newcomer, 0, "n2", "unreachable");
+            assertThat(witness.lines())
+                    .noneMatch(
+                            line -> line.millis() >= killed && line.state("n2").equals("absent"));
+            assertThat(newcomer.forget("n2")).isEqualTo("Done");
+            awaitState(newcomer, listed, "n2", "absent");
+            awaitState(witness, listed, "n2", "absent");
+        }
+    }
+
+    /// Returns the time at which the observer reported the state.
+    private static long awaitState(MemberProcess observer, long sinceMillis, String node, String state)
+            throws Exception {
+        return observer.await(sinceMillis, line -> line.state(node).equals(state), MemberProcesses.TIMEOUT_SECONDS)
+                .millis();
+    }
+
     /// In CI, only `MembershipRunTest` covers this case, because a node that cannot leave cleanly takes 30 seconds
     /// to exit.
     @Test
