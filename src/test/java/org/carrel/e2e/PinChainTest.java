@@ -113,6 +113,8 @@ class PinChainTest {
 
         succeeded(first.command("published", "schedule", "training", "--every", "1"));
         awaitFirstRun();
+        // A run that started during the shutdown would outlive the test.
+        succeeded(first.command("published", "schedule", "training", "--remove"));
         assertThat(first.raw("ada", session, "GET", "/", "")).contains("Forecast 16.");
         assertThat(predictionOfNewProcess().findValue(".pred")).hasToString("1");
     }
