@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.SharingAnswer;
+import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
 /// Forwards each session operation to the node that runs the session.
 public final class ClusterSessions implements Sessions {
     private static final Logger log = LoggerFactory.getLogger(ClusterSessions.class);
+    /// Short, because a change is never reported if another change has already replaced it.
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     private final Sessions local;
     private final Views views;
@@ -63,11 +66,27 @@ public final class ClusterSessions implements Sessions {
         Optional<Node> remote = others.nodeOf(id);
         if (remote.isEmpty()) return local.share(id, by, change);
         try {
-            return remote.get().share(id, by, change);
+            SharingAnswer answer = remote.get().share(id, by, change);
+            if (answer instanceof SharingAnswer.Done(var changed)) awaitSharingOf(changed);
+            return answer;
         } catch (IOException failed) {
             log.warn("could not change how a session is shared session={} cause=\"{}\"", id, failed.getMessage());
             return new SharingAnswer.Refused(Message.plain(
                     "the session's server is not responding or runs an older version of Carrel; try again later"));
+        }
+    }
+
+    /// Waits until the session's node has reported the change, because the user's next page reads it from the view.
+    private void awaitSharingOf(Session changed) throws InterruptedException {
+        long deadline = System.nanoTime() + REPORT_TIMEOUT.toNanos();
+        try (Feed<View> updates = views.followSessions()) {
+            while (views.current()
+                    .session(changed.id())
+                    .filter(it -> !it.sharing().equals(changed.sharing()))
+                    .isPresent()) {
+                Duration left = Duration.ofNanos(deadline - System.nanoTime());
+                if (!left.isPositive() || updates.next(left).isEmpty()) return;
+            }
         }
     }
 

@@ -5,18 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.cluster.Node;
+import org.carrel.cluster.SharingAnswer;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.sharing.ShareRole;
+import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
@@ -110,6 +114,11 @@ class RemoteAgentTest extends SessionsContract {
         }
 
         @Override
+        public SharingAnswer share(SessionId id, UserId by, SharingChange change) throws InterruptedException {
+            return agent.share(id, by, change);
+        }
+
+        @Override
         public List<String> log(SessionId id, int lines) {
             return agent.log(id, lines);
         }
@@ -141,6 +150,22 @@ class RemoteAgentTest extends SessionsContract {
         Principal ada = new Principal(ADA, Set.of(), Set.of(Scope.USE));
         Await.until("it is ready", () -> admit(id, ada) instanceof Verdict.Open);
         assertThat(admit(id, BEN)).isEqualTo(new Verdict.Absent());
+    }
+
+    @Test
+    void a_gateway_shows_a_sharing_change_as_soon_as_it_is_confirmed() throws Exception {
+        SessionId id = startSession();
+        Await.until(
+                "it is ready",
+                () -> admit(id, new Principal(ADA, Set.of(), Set.of(Scope.USE))) instanceof Verdict.Open);
+        for (int round = 0; round < 5; round++) {
+            sessions.share(id, ADA, new SharingChange.Offer("d".repeat(64), ShareRole.WORK, Duration.ofHours(1), 1));
+            assertThat(neighbours.current().session(id).orElseThrow().sharing().links())
+                    .hasSize(1);
+            sessions.share(id, ADA, new SharingChange.EndAll());
+            assertThat(neighbours.current().session(id).orElseThrow().sharing().links())
+                    .isEmpty();
+        }
     }
 
     @Test
