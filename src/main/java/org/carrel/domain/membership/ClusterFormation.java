@@ -39,6 +39,8 @@ public final class ClusterFormation {
     /// The time that all nodes of a cluster need to learn of each other, even if some joined during a network
     /// partition. If a peer's member list omits this node for this long, this node has been removed.
     static final Duration CONVERGENCE_TIME = Duration.ofSeconds(10);
+    /// How long a node waits for the current member list after a partition, before it joins the cluster again.
+    static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(20);
 
     public static final int MAX_CONCURRENT_PROBES = 16;
 
@@ -66,7 +68,11 @@ public final class ClusterFormation {
             boolean wasRemoved = known.looking().compareTo(CONVERGENCE_TIME) >= 0
                     && other.unchangedFor().compareTo(CONVERGENCE_TIME) >= 0
                     && theirs.hasRemoved(self, own);
-            if (isApart || wasRemoved) return new Move.Merge(other.claim().address(), theirs);
+            boolean isOutdated = known.looking().compareTo(CATCH_UP_TIMEOUT) >= 0
+                    && other.unchangedFor().compareTo(CATCH_UP_TIMEOUT) >= 0
+                    && theirs.supersedes(other.claim().self(), own);
+            if (isApart || wasRemoved || isOutdated)
+                return new Move.Merge(other.claim().address(), theirs);
         }
         return new Move.Stay();
     }

@@ -37,6 +37,18 @@ public record Island(String id, int reachable, String oldest, Set<String> member
         return id.equals(ours.id) && !members.contains(self) && reachable >= ours.reachable;
     }
 
+    /// Returns whether members were replaced without the local node learning of it. Nodes accept member lists only
+    /// from runs that they know, so a node cannot catch up if all those runs ended while it was unreachable. Call
+    /// this method on a peer's view of the cluster.
+    /// @param peer that peer's member ID
+    /// @param ours the local node's view of the cluster
+    boolean supersedes(String peer, Island ours) {
+        return id.equals(ours.id)
+                && !ours.members.contains(peer)
+                && !members.containsAll(ours.members)
+                && reachable > ours.reachable;
+    }
+
     /// @param self the member ID of a node in this island
     boolean isSameAs(Island other, String self) {
         return id.equals(other.id) || other.members.contains(self);

@@ -137,10 +137,20 @@ final class MembershipRun {
         }
         peerDiscovery.poll();
         List<MemberInfo> members = pekkoCluster.members();
+        if (isListedTwice(pekkoCluster.address(), members)) {
+            log.info("the cluster still lists an earlier run of this node; joining again island={}", island);
+            return false;
+        }
         if (pekkoCluster.isMember() != member) onMembershipChanged();
         if (!isSettled(members)) formCluster(members);
         if (member) tickAsMember(members);
         return !finished;
+    }
+
+    /// Returns whether two runs have the same address, which can happen when a partition heals. Pekko monitors members
+    /// by address, so it would wait for the ended run forever. The join requests of a new run remove both entries.
+    static boolean isListedTwice(String address, List<MemberInfo> members) {
+        return members.stream().filter(it -> it.address().equals(address)).count() > 1;
     }
 
     private boolean isSettled(List<MemberInfo> members) {
@@ -284,6 +294,7 @@ final class MembershipRun {
     }
 
     private void tickAsMember(List<MemberInfo> members) throws IOException {
+        pekkoCluster.unblockRemovals();
         List<MemberInfo> replaced = replacedMembers.update(members, pekkoCluster.receivedGossip());
         members.forEach(this::subscribeTo);
         replaced.forEach(this::subscribeTo);

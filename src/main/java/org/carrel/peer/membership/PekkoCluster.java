@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
@@ -24,6 +25,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
+import org.apache.pekko.cluster.InternalClusterAction;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
@@ -244,6 +246,26 @@ final class PekkoCluster implements AutoCloseable {
     void markDown(String address) {
         cluster.down(
                 AddressFromURIString.parse(cluster.selfAddress().protocol() + "://" + system.name() + "@" + address));
+    }
+
+    /// Lets Pekko's leader remove the members that are down without waiting for the unreachable members. A restarted
+    /// node cannot join until its old run is removed.
+    ///
+    /// Pekko has no public way to do this. Its internal message `ExitingConfirmed` makes the leader stop waiting
+    /// for a member. That member keeps its status unless it leaves the cluster itself.
+    void unblockRemovals() {
+        CurrentClusterState state = cluster.state();
+        if (state.unreachable().isEmpty() || state.leader().isEmpty()) return;
+        if (StreamSupport.stream(state.getMembers().spliterator(), false).noneMatch(PekkoCluster::isDown)) return;
+        String leader = cluster.clusterCore().path().toStringWithAddress(state.getLeader());
+        for (Member member : state.getUnreachable())
+            if (!isDown(member))
+                system.actorSelection(leader)
+                        .tell(new InternalClusterAction.ExitingConfirmed(member.uniqueAddress()), ActorRef.noSender());
+    }
+
+    private static boolean isDown(Member member) {
+        return member.status() == MemberStatus.down();
     }
 
     /// Leaves the cluster gracefully, so that the other nodes stop expecting heartbeats from this node.

@@ -49,7 +49,7 @@ final class ReplacedMembers {
         List<MemberInfo> candidates = new ArrayList<>(replaced);
         if (!members.equals(lastMembers))
             for (MemberInfo old : lastMembers)
-                if (!old.leaving() && !hasSuccessor(old, members) && isRejoining(old)) candidates.add(old);
+                if (!old.leaving() && !isListed(old, members) && isRejoining(old)) candidates.add(old);
         lastMembers = members;
         for (MemberInfo member : members)
             if (member.reachable())
@@ -58,8 +58,8 @@ final class ReplacedMembers {
 
         Map<NodeId, MemberInfo> kept = new HashMap<>();
         for (MemberInfo old : candidates) {
-            if (hasSuccessor(old, members) || isForgotten(old, gossip)) forgetRun(old.self());
-            else
+            if (hasReturned(old, members) || isForgotten(old, gossip)) forgetRun(old.self());
+            else if (!isListed(old, members))
                 kept.computeIfAbsent(
                         old.id(), id -> entry(id, old.name(), old.address(), old.self(), isRejoining(old)));
         }
@@ -84,10 +84,20 @@ final class ReplacedMembers {
         return Map.of(REPLACED, unreachable, FORGOTTEN, String.join("\n", forgottenRuns));
     }
 
-    /// A reinstalled node has a new ID. As in Pekko, that node replaces the member that had its address.
-    private static boolean hasSuccessor(MemberInfo old, List<MemberInfo> members) {
+    private static boolean isListed(MemberInfo old, List<MemberInfo> members) {
+        return members.stream().anyMatch(it -> isSameNode(old, it));
+    }
+
+    /// After a partition, this node's list may still contain the old run or an earlier one. That is not a return.
+    private static boolean hasReturned(MemberInfo old, List<MemberInfo> members) {
         return members.stream()
-                .anyMatch(it -> it.id().equals(old.id()) || it.address().equals(old.address()));
+                .anyMatch(it ->
+                        isSameNode(old, it) && it.reachable() && !it.self().equals(old.self()));
+    }
+
+    /// A reinstalled node has a new ID. As in Pekko, that node replaces the member that had its address.
+    private static boolean isSameNode(MemberInfo old, MemberInfo member) {
+        return member.id().equals(old.id()) || member.address().equals(old.address());
     }
 
     private boolean isRejoining(MemberInfo old) {

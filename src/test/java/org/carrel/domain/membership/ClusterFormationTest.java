@@ -164,6 +164,25 @@ class ClusterFormationTest {
     }
 
     @Test
+    void a_node_rejoins_if_all_members_that_it_knew_were_replaced() {
+        Island current = island("a", 3, 2, 4, 5);
+        self = claim(2, Optional.of(island("a", 1, 1, 2, 3)));
+        receive(claim(4, Optional.of(current)), NOW);
+        assertThat(move()).as("gossip may still arrive").isEqualTo(new Move.Stay());
+        unchangedFor = LONG;
+        receive(claim(4, Optional.of(current)), NOW);
+        assertThat(move()).isEqualTo(new Move.Merge("n4:7444", current));
+    }
+
+    @Test
+    void the_last_claim_of_a_node_that_left_causes_no_rejoin() {
+        unchangedFor = LONG;
+        self = claim(2, Optional.of(island("a", 2, 1, 2)));
+        receive(claim(3, Optional.of(island("a", 3, 1, 2, 3))), NOW);
+        assertThat(move()).isEqualTo(new Move.Stay());
+    }
+
+    @Test
     void the_larger_island_stays() {
         self = claim(2, Optional.of(island("a", 2, 1, 2)));
         receive(claim(3, Optional.of(island("b", 1, 3))), NOW);

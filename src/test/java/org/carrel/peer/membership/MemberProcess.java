@@ -130,7 +130,18 @@ final class MemberProcess implements AutoCloseable {
     /// Suspends the process for the given time. One shell sends both signals, because starting a second command
     /// from this JVM would lengthen the pause.
     void pause(int seconds) throws IOException, InterruptedException {
-        String script = "kill -STOP %1$d && sleep %2$d && kill -CONT %1$d".formatted(process.pid(), seconds);
+        sendSignals("kill -STOP %1$d && sleep %2$d && kill -CONT %1$d".formatted(process.pid(), seconds));
+    }
+
+    void freeze() throws IOException, InterruptedException {
+        sendSignals("kill -STOP " + process.pid());
+    }
+
+    void resume() throws IOException, InterruptedException {
+        sendSignals("kill -CONT " + process.pid());
+    }
+
+    private void sendSignals(String script) throws IOException, InterruptedException {
         if (new ProcessBuilder("sh", "-c", script).start().waitFor() != 0)
             throw new IOException("no process " + process.pid());
     }

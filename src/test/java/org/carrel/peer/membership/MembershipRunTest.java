@@ -49,6 +49,15 @@ class MembershipRunTest {
     }
 
     @Test
+    void only_the_node_whose_address_is_listed_twice_joins_again() {
+        MemberInfo earlier =
+                new MemberInfo(UP.id(), UP.name(), UP.address(), UP.address() + "#0", 0, false, false, true);
+        List<MemberInfo> members = List.of(earlier, UP, UNREACHABLE);
+        assertThat(MembershipRun.isListedTwice(UP.address(), members)).isTrue();
+        assertThat(MembershipRun.isListedTwice(UNREACHABLE.address(), members)).isFalse();
+    }
+
+    @Test
     void an_unreachable_node_stays_a_member() {
         assertThat(MembershipRun.departedMembers(List.of(UP, UNREACHABLE))).isEmpty();
     }

@@ -111,24 +111,63 @@ class MembershipTest {
         }
     }
 
-    /// Pekko cannot admit the new run of n2 while n3 is unreachable, so n2 is certain to fail before it has rejoined.
+    @Test
+    @LongScenario("membership")
+    void nodes_can_restart_while_another_node_is_unreachable() throws Exception {
+        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
+            MemberProcess first = members.start(1, 2, 3);
+            MemberProcess second = members.start(2, 1, 3);
+            MemberProcess frozen = members.start(3, 1, 2);
+            MemberProcesses.awaitOneCluster(List.of(first, second, frozen), MemberProcesses.TIMEOUT_SECONDS);
+            long formed = System.currentTimeMillis();
+            frozen.freeze();
+            second.stop();
+            second = awaitRejoined(members.start(2, 1, 3), first);
+            frozen.resume();
+            TimeUnit.SECONDS.sleep(8); // Until its failure detector reacts, n3 also reports the old run of n2 as up.
+            MemberProcesses.awaitOneCluster(List.of(first, second, frozen), MemberProcesses.TIMEOUT_SECONDS);
+
+            // This time, every run that n3 knows has ended when it resumes.
+            frozen.freeze();
+            awaitState(first, System.currentTimeMillis(), "n3", "unreachable"); // No more gossip is queued for n3.
+            second.kill();
+            second = awaitRejoined(members.start(2, 1, 3), first);
+            assertThat(first.lines())
+                    .noneMatch(
+                            line -> line.millis() >= formed && line.state("n3").equals("absent"));
+            first.kill();
+            first = awaitRejoined(members.start(1, 2, 3), second);
+            long resumed = System.currentTimeMillis();
+            frozen.resume();
+            awaitState(frozen, resumed, "n1", "unreachable");
+            MemberProcesses.awaitOneCluster(List.of(first, second, frozen), MemberProcesses.TIMEOUT_SECONDS);
+        }
+    }
+
+    /// Waits until both nodes see each other as up, and the restarted node has the last status of the unreachable n3.
+    private static MemberProcess awaitRejoined(MemberProcess restarted, MemberProcess witness) throws Exception {
+        long joined = awaitState(restarted, 0, witness.name, "up");
+        awaitState(witness, joined, restarted.name, "up");
+        awaitState(restarted, joined, "n3", "unreachable");
+        return restarted;
+    }
+
+    /// Kills n2 between its first join request, which only removes its old run, and the retry a second later.
     @Test
     @LongScenario("membership")
     void a_node_that_fails_while_it_rejoins_stays_listed_until_it_is_forgotten() throws Exception {
         try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
-            List<MemberProcess> three = List.of(members.start(1, 2, 3), members.start(2, 1, 3), members.start(3, 1, 2));
-            MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
-            MemberProcess witness = three.getFirst();
+            List<MemberProcess> two = List.of(members.start(1, 2), members.start(2, 1));
+            MemberProcesses.awaitOneCluster(two, MemberProcesses.TIMEOUT_SECONDS);
+            MemberProcess witness = two.getFirst();
             long killed = System.currentTimeMillis();
-            three.get(1).kill();
-            three.get(2).kill();
+            two.getLast().kill();
             MemberProcess restarted = members.start(2, 1);
             long rejoining = awaitState(witness, killed, "n2", "joining");
             restarted.kill();
             awaitState(witness, rejoining, "n2", "unreachable");
-            assertThat(witness.forget("n3")).isEqualTo("Done");
 
-            MemberProcess newcomer = members.start(4, 1);
+            MemberProcess newcomer = members.start(3, 1);
             long listed = awaitState(newcomer, 0, "n2", "unreachable");
             assertThat(witness.lines())
                     .noneMatch(

@@ -58,6 +58,15 @@ class ReplacedMembersTest {
     }
 
     @Test
+    void a_node_with_an_outdated_member_list_does_not_remove_the_failed_node() {
+        failN2WhileItRejoins();
+        assertThat(onN3.update(List.of(N1, N2, N3), gossip)).isEmpty();
+        gossip.put(N3.id(), new NodeEntries(onN3.gossipEntries(), 0));
+        assertThat(stateOfN2(onN1, N1, N3)).contains(State.UNREACHABLE);
+        assertThat(stateOfN2(onN3, N1, N3)).contains(State.UNREACHABLE);
+    }
+
+    @Test
     void another_node_at_the_same_address_replaces_the_failed_node() {
         failN2WhileItRejoins();
         assertThat(stateOfN2(onN1, N1, member(4, ADDRESS, "c", false))).isEmpty();
