@@ -236,11 +236,18 @@ class PublishedKindsTest {
     @ParameterizedTest
     @ValueSource(strings = {"servable()", "show(port=5006)"})
     void panel(String start) throws Exception {
-        responds("python-panel", "app", "app.py", """
+        String app = publish("python-panel", "app", Map.of("app.py", """
                 import panel
                 button = panel.widgets.Button(name="Add one")
-                panel.Column(button, panel.bind(lambda clicks: f"sum {41 + clicks}", button.param.clicks)).%s
-                """.formatted(start));
+                reset = panel.widgets.Button(name="Reset", on_click=lambda _: setattr(button, "clicks", 0))
+                panel.Column(button, reset, panel.bind(lambda clicks: f"sum {41 + clicks}", button.param.clicks)).%s
+                """.formatted(start)));
+        opens(app, "", page -> {
+            addsOne(page);
+            // With show(), Panel serves the same widgets to every page, so the next page would start at 42.
+            page.getByText("Reset").click();
+            page.getByText("sum 41").waitFor();
+        });
     }
 
     @Test
@@ -431,8 +438,10 @@ class PublishedKindsTest {
                 try {
                     check.accept(page);
                 } catch (TimeoutError unseen) {
+                    // Unlike innerText, the snapshot includes the shadow DOM, which Bokeh and Panel use.
                     throw new AssertionError(
-                            app + " at " + page.url() + " shows " + page.innerText("body") + "\n"
+                            app + " at " + page.url() + " shows "
+                                    + page.locator("body").ariaSnapshot() + "\n"
                                     + carrel.send("ada", "GET", "/api/v1/sessions/" + session + "/logs", "")
                                             .body(),
                             unseen);
