@@ -13,8 +13,12 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     public LoopDisk(Path at, int megabytes) throws IOException {
+        this(at, megabytes, 0);
+    }
+
+    public LoopDisk(Path at, int megabytes, int percentForRoot) throws IOException {
         this.at = Files.createDirectories(at);
-        run("truncate -s " + megabytes + "M \"$1.img\" && /sbin/mkfs.ext4 -q -m 0 \"$1.img\"");
+        run("truncate -s " + megabytes + "M \"$1.img\" && /sbin/mkfs.ext4 -q -m " + percentForRoot + " \"$1.img\"");
         mount();
     }
 

@@ -20,7 +20,10 @@ public record DiskReserve(int freePercent, Usage disk) {
         return new DiskReserve(freePercent, () -> {
             // A new node can be offered a replica before it has created the directory.
             FileStore store = Files.getFileStore(Files.exists(directory) ? directory : directory.resolveSibling("."));
-            return 100.0 * store.getUsableSpace() / store.getTotalSpace();
+            // As in `df` and the load history, the space that is reserved for root is neither used nor free.
+            long used = store.getTotalSpace() - store.getUnallocatedSpace();
+            long free = store.getUsableSpace();
+            return 100.0 * free / (used + free);
         });
     }
 
