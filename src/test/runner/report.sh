@@ -69,6 +69,15 @@ show_failures() {
     }
 }
 
+# A CI service may keep only the end of the output, where the logs would crowd out the causes.
+show_causes() {
+    printf '\nCauses:\n' >&2
+    grep ^failed "$RESULTS/results.tsv" | head -n "$MAX_FAILURES_SHOWN" | while IFS='	' read -r _ class _ trace; do
+        printf '  %s\n' "${class##*.}" >&2
+        awk -v class="$class" '/^\tat / { if (index($0, class)) { print; exit } } !/^\tat / && ++lines <= 4' "$RESULTS/$trace" | indent
+    done
+}
+
 # One line for each reason, with the classes that it applies to.
 show_skipped() {
     awk -F '\t' '$1 == "skipped" {
@@ -91,6 +100,7 @@ finish_run() {
     if [ "$(count failed)" -gt 0 ]; then
         verdict=FAILED
         show_failures
+        show_causes
     elif [ "$verdict" = FAILED ]; then
         show_build_errors
     elif [ "$(count passed)" -eq 0 ]; then
