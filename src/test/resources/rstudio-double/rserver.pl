@@ -44,7 +44,8 @@ my @never_kept = (Expires => 'Fri, 01 Jan 1990 00:00:00 GMT', Pragma => 'no-cach
     'Cache-Control' => 'no-cache, no-store, max-age=0, must-revalidate');
 my $here = dirname(__FILE__);
 my $data = $option{'server-data-dir'} or die "rserver: --server-data-dir is missing\n";
-my $self = getpwuid($>);
+my @own_account = getpwuid($>);
+my $self = $own_account[0];
 # Without root, the server's account must exist and must be the current one (server/ServerOptions.cpp).
 if ($> != 0 && defined(my $account = $option{'server-user'})) {
     my $uid = getpwnam($account) // die "rserver: the account '$account' does not exist\n";
@@ -134,7 +135,7 @@ sub launch {
     my ($client) = @_;
     my $user = <$client> // '';
     chomp $user;
-    my @account = getpwnam $user;
+    my @account = account($user);
     if (@account && !$rsession{$user}) {
         my $pid = fork;
         if (defined $pid && $pid == 0) {
@@ -320,10 +321,13 @@ sub who {
     return $user;
 }
 
+# The real server caches accounts (userIdForUsername in ServerSessionProxy.cpp), so it survives a moment without its own.
+sub account { return defined $self && $_[0] eq $self ? @own_account : getpwnam $_[0] }
+
 # @return empty where nobody may have an R; without a sign-in nobody is refused
 sub uid {
     my ($user) = @_;
-    my @account = getpwnam $user or return;
+    my @account = account($user) or return;
     return if $account[2] < LEAST_UID && !$option{'auth-none'} && ($option{'auth-validate-users'} // 1);
     return $account[2];
 }

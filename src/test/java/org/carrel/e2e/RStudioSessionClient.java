@@ -2,6 +2,7 @@ package org.carrel.e2e;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.Stream;
+import org.carrel.support.AccountFiles;
 import org.carrel.support.RStudioPage;
 import org.carrel.support.RStudioServerDouble;
 import org.carrel.support.RStudioServerDouble.Reply;
@@ -29,6 +30,16 @@ final class RStudioSessionClient {
 
     static RStudioSessionClient of(RunningCarrel gateway, String user, JsonNode session) {
         return new RStudioSessionClient(gateway, user, session.get("id").asText());
+    }
+
+    /// Starts the user's session of the app `rstudio`, and initializes its page. A launched server looks up its
+    /// account while it starts, so no other test may replace the machine's account files meanwhile.
+    static RStudioSessionClient open(RunningCarrel gateway, String user) throws Exception {
+        try (AccountFiles _ = AccountFiles.lock()) {
+            RStudioSessionClient client = of(gateway, user, gateway.start(user, "rstudio", "default"));
+            client.page().initialize();
+            return client;
+        }
     }
 
     RunningCarrel gateway() {

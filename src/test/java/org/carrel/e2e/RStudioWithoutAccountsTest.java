@@ -1,6 +1,7 @@
 package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.e2e.RStudioSessionClient.open;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,11 +85,5 @@ class RStudioWithoutAccountsTest {
 
     private static Object uidOf(RStudioSessionClient client) throws Exception {
         return Files.getAttribute(Path.of("/proc", client.page().value("Sys.getpid()")), "unix:uid");
-    }
-
-    private static RStudioSessionClient open(RunningCarrel carrel, String user) throws Exception {
-        RStudioSessionClient client = RStudioSessionClient.of(carrel, user, carrel.start(user, "rstudio", "default"));
-        client.page().initialize();
-        return client;
     }
 }

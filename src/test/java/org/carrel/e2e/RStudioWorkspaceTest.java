@@ -9,6 +9,7 @@ import com.microsoft.playwright.Playwright;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.carrel.support.AccountFiles;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
@@ -63,8 +64,10 @@ class RStudioWorkspaceTest {
             page.getByText("Your workspace was saved (").waitFor();
             page.click(".session summary");
             page.getByText("Start fresh").click();
-            page.click("dialog button.danger");
-            page.waitForSelector("#rstudio_console_input");
+            try (AccountFiles _ = AccountFiles.lock()) {
+                page.click("dialog button.danger");
+                page.waitForSelector("#rstudio_console_input");
+            }
         }
         RStudioSessionClient fresh = start("ada");
         assertThat(fresh.page().value("exists(\"x\")")).isEqualTo("FALSE");
@@ -78,6 +81,22 @@ class RStudioWorkspaceTest {
                         .at("/items/0/workspace/bytes")
                         .asLong())
                 .isPositive();
+    }
+
+    /// When `useradd` replaces the machine's file, the session lacks its own copy until Carrel has mounted it again.
+    @Test
+    void the_console_works_while_the_session_has_no_passwd_entry() throws Exception {
+        RStudioSessionClient ben = start("ben");
+        String pid = ben.page().value("Sys.getpid()");
+        try (AccountFiles _ = AccountFiles.lock()) {
+            Path passwd = Path.of("/proc", pid, "root/etc/passwd");
+            Await.until(
+                    "the session has its entry", () -> Files.readString(passwd).startsWith("ben:"));
+            ThreeMachines.run("nsenter", "--mount", "--target", pid, "umount", "--lazy", "/etc/passwd");
+            assertThat(ben.page().value("Sys.getpid()")).isEqualTo(pid);
+        } finally {
+            ben.stop();
+        }
     }
 
     @Test
@@ -143,8 +162,6 @@ class RStudioWorkspaceTest {
     }
 
     private static RStudioSessionClient start(String user) throws Exception {
-        RStudioSessionClient client = RStudioSessionClient.of(carrel, user, carrel.start(user, "rstudio", "default"));
-        client.page().initialize();
-        return client;
+        return RStudioSessionClient.open(carrel, user);
     }
 }
