@@ -15,8 +15,12 @@ import org.slf4j.Marker;
 /// delay indicates overload and stays a warning. `ReachabilityLog` always warns about a node that is really down.
 final class StartupHeartbeatLogFilter extends TurboFilter {
     static final Duration STARTUP = Duration.ofMinutes(2);
-    private static final List<String> SIGNS_OF_DELAY =
-            List.of("Scheduled sending of heartbeat was delayed", "Connect timeout of", "Marking node as UNREACHABLE");
+    private static final List<String> SIGNS_OF_DELAY = List.of(
+            "Scheduled sending of heartbeat was delayed",
+            "Connect timeout of",
+            // Pekko reports this if it handles the connect timeout just after connecting (`TcpConnection.scala`).
+            "The connection actor has terminated",
+            "Marking node as UNREACHABLE");
 
     private final LongSupplier nanos;
     private final long started;

@@ -107,6 +107,7 @@ class LoggingTest {
             strings = {
                 "Cluster Node - Scheduled sending of heartbeat was delayed.",
                 "Upstream failed, cause: Connect timeout of Some(3000 milliseconds) expired",
+                "Upstream failed, cause: StreamTcpException: The connection actor has terminated. Stopping now.",
                 "Cluster Node - Marking node as UNREACHABLE"
             })
     void a_delayed_heartbeat_is_a_warning_only_after_startup(String message) {
