@@ -51,6 +51,7 @@ final class Placement {
     /// The events that arrived while this placement was waiting for a permit from the `ConcurrencyLimiter`.
     private final List<PlacementEvent> deferred = new ArrayList<>();
     private PlacementStage stage = new PlacementStage.Looking();
+    private boolean isReported;
     private int attempts;
     private int timeouts;
     private volatile @Nullable Thread thread;
@@ -112,6 +113,13 @@ final class Placement {
                 : Optional.empty();
     }
 
+    /// Returns the result if the placement has succeeded, and `awaitResult` has not yet returned it to any client.
+    synchronized Optional<PlacementOutcome.Placed> unreportedResult() {
+        return !isReported && stage instanceof PlacementStage.Finished(PlacementOutcome.Placed placed)
+                ? Optional.of(placed)
+                : Optional.empty();
+    }
+
     void submit(PlacementEvent event) {
         events.add(event);
     }
@@ -126,6 +134,7 @@ final class Placement {
             if (left <= 0) break;
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }
+        if (stage instanceof PlacementStage.Finished) isReported = true;
         return stage;
     }
 

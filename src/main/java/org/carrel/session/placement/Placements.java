@@ -72,7 +72,7 @@ public final class Placements implements Starts, AutoCloseable {
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofSeconds(5);
 
-    private record Ticket(SessionKey key, RequestId id) {}
+    record Ticket(SessionKey key, RequestId id) {}
 
     private final NodeName me;
     private final AppCatalog catalog;
@@ -88,6 +88,7 @@ public final class Placements implements Starts, AutoCloseable {
     private final UserChoices choices;
     private final RecentSessionEnds recentEnds;
     private final RefusedStarts refusedStarts;
+    private final UnreportedPlacements unreported;
     private final Map<Ticket, Placement> open = new ConcurrentHashMap<>();
     private final AtomicLong idCounter = new AtomicLong();
     private final String run = RandomBytes.hex(6);
@@ -149,6 +150,7 @@ public final class Placements implements Starts, AutoCloseable {
                 AllowedOptionsCache.DEFAULT_TIMEOUT));
         this.recentEnds = new RecentSessionEnds(parts.views(), parts.time());
         this.refusedStarts = new RefusedStarts(views, this::call, time);
+        this.unreported = new UnreportedPlacements(views, time);
         this.quotaClient = new QuotaClient(new QuotaClient.Parts(
                 parts.views(),
                 catalog,
@@ -213,6 +215,8 @@ public final class Placements implements Starts, AutoCloseable {
         Placement fresh = new Placement(request, start.ticket().value(), nextPlacementId(), context);
         Placement placement = fresh;
         Placement known = open.get(ticket);
+        Optional<PlacementOutcome.Placed> placed = known == null ? unreported.take(ticket) : Optional.empty();
+        if (placed.isPresent()) return toStartResult(placed.get());
         if (known != null) placement = known;
         else if (open.size() >= MAX_PLACEMENTS || countOpen(start.key().owner()) >= MAX_PLACEMENTS_PER_USER)
             return new StartResult.Full(QuotaClient.OVERLOADED, RETRY);
@@ -441,8 +445,11 @@ public final class Placements implements Starts, AutoCloseable {
     }
 
     private void onFinished(Placement placement) {
-        open.values().remove(placement);
         SessionKey key = placement.request().key();
+        Ticket ticket = new Ticket(key, new RequestId(placement.ticket()));
+        // In this order, a poll always finds the placement in one of the two places.
+        unreported.add(ticket, placement);
+        open.remove(ticket, placement);
         if (placement.startedSession().isPresent()) refusedStarts.onStarted(key);
         placement
                 .startedSession()

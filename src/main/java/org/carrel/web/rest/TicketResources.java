@@ -67,8 +67,8 @@ public final class TicketResources {
                         .handledBy(this::follow),
                 Route.delete(TICKET_PATH, "callOff", "Cancel your request for a session and leave the queue")
                         .requires(AccessRule.USE)
-                        .answersNoContent("your request for a session was canceled. If the"
-                                + " session has already started, it will be stopped")
+                        .answersNoContent("your request for a session was canceled. A session"
+                                + " that is already assigned to a node keeps running")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .handledBy(this::cancel));
     }

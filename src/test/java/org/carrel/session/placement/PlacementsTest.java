@@ -201,6 +201,42 @@ class PlacementsTest {
     }
 
     @Test
+    void a_session_that_started_between_two_polls_is_reported_as_new_without_asking_the_nodes() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1, 0)) {
+            Session session = startBetweenPolls(lab);
+            lab.node(1).unresponsive = true;
+            assertThat(assertStarted(lab.node(2).placements.start(waitingRequest("ben", "b")))
+                            .id())
+                    .isEqualTo(session.id());
+            lab.node(1).unresponsive = false;
+            assertThat(lab.node(2).placements.start(waitingRequest("ben", "b")))
+                    .isInstanceOf(StartResult.Existing.class);
+        }
+    }
+
+    @Test
+    void a_session_that_started_and_ended_between_two_polls_is_not_reported_as_new() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1, 0)) {
+            Session ended = startBetweenPolls(lab);
+            lab.node(1).end(ended.id());
+            lab.gossip();
+            assertThat(lab.node(2).placements.start(waitingRequest("ben", "b")))
+                    .matches(it -> !(it instanceof StartResult.Granted(var session)
+                            && session.id().equals(ended.id())));
+        }
+    }
+
+    /// Queues ben's ticket `b` at the second node, and returns the session that starts before he asks again.
+    private static Session startBetweenPolls(PlacementFixture lab) throws Exception {
+        Session first = assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")));
+        lab.gossip();
+        assertWaiting(lab.node(2).placements.start(waitingRequest("ben", "b")));
+        lab.node(1).end(first.id());
+        Await.until("the placement has finished", () -> lab.node(2).placements.size() == 0);
+        return lab.live().getFirst();
+    }
+
+    @Test
     void a_cancelled_request_starts_no_session() throws Exception {
         try (PlacementFixture lab = new PlacementFixture(1)) {
             Session first = assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")));
