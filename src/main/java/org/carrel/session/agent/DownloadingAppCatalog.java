@@ -255,7 +255,6 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
                     Duration.ZERO);
         } else if (source.branch().isPresent()) checkBranch(app, directory.get());
         else checkRevision(app, source, directory.get());
-        recordServedFiles(app.id());
     }
 
     private void recordServedFiles(AppId app) {
@@ -298,6 +297,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
                             .or(() -> problemCheck.apply(app.withDirectory(target.toString())));
                 },
                 () -> delegate.definition(app.id()).filter(branch::isFor).isPresent());
+        recordServedFiles(app.id());
     }
 
     private void checkRevision(App app, Source source, SourceDirectory all) throws InterruptedException {
@@ -369,6 +369,8 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
 
     private void put(
             App app, Source source, Optional<Path> files, Optional<Message> problem, int failures, Duration pause) {
+        // Record the files before offering them, so that a restart does not go back to an older revision.
+        files.ifPresent(it -> served.save(app.id(), it));
         downloads.put(
                 app.id(), new DownloadState(source, files, problem, failures, System.nanoTime() + pause.toNanos()));
         branches.remove(app.id());
