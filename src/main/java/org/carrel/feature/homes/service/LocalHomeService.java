@@ -28,7 +28,6 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.Session;
-import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
@@ -381,13 +380,15 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         Stream<String> here = view.sessions().values().stream()
                 .filter(session -> session.state().isLive())
                 .filter(session -> homes.usesHomeOf(session.key(), user))
-                .map(session -> describe(session.key(), session.node()) + sleepNote(view, session.id()));
+                .map(session -> describe(session.key(), session.node()) + sleepNote(session));
         Stream<String> elsewhere = view.others().values().stream()
                 .filter(other -> other.unreachableSince().isEmpty())
                 .flatMap(other -> other.hint().stream()
                         .flatMap(hint -> hint.sessions().stream())
+                        // A node's report lists a session for a few seconds after its end.
+                        .filter(session -> view.session(session.id()).isEmpty())
                         .filter(session -> homes.usesHomeOf(session.key(), user))
-                        .map(session -> describe(session.key(), other.name()) + sleepNote(view, session.id())));
+                        .map(session -> describe(session.key(), other.name())));
         return Stream.concat(here, elsewhere).distinct().limit(5).toList();
     }
 
@@ -397,10 +398,8 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     }
 
     /// A user may have left a sleeper days ago, and believe that nothing is running.
-    private static String sleepNote(View view, SessionId id) {
-        return view.session(id).filter(Session::isAsleep).isPresent()
-                ? " (asleep, possibly for days; `carrel stop " + id + "` stops it)"
-                : "";
+    private static String sleepNote(Session session) {
+        return session.isAsleep() ? " (asleep, possibly for days; `carrel stop " + session.id() + "` stops it)" : "";
     }
 
     private static String describe(SessionKey key, NodeName node) {

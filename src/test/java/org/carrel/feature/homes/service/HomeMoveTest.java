@@ -24,6 +24,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -274,6 +275,28 @@ class HomeMoveTest {
         n1.board.publish(new View(1, Map.of(id, sleeper), Map.of(), List.of()));
         n2.homeService.fetch(ADA, true);
         assertThat(awaitMove(n2).reason()).contains("on n1 (asleep", "carrel stop " + id);
+    }
+
+    @Test
+    void a_session_that_has_ended_does_not_block_a_move_while_its_node_still_lists_it() throws Exception {
+        Node n1 = new Node("n1");
+        Node n2 = new Node("n2");
+        n1.homes.recordStart(NOTEBOOK);
+        Files.createDirectories(n1.home());
+        n2.homes.registry().merge(n1.homes.registry().all());
+        SessionId id = SessionId.of(new byte[10]);
+        var listed = new OtherNode.SessionHint(id, NOTEBOOK, "ready", Instant.EPOCH);
+        Map<NodeName, OtherNode> others = Map.of(
+                n1.name, TestMembers.unreachable(1, Instant.EPOCH, listed).withState(OtherNode.State.UP));
+        n2.board.publish(new View(1, Map.of(), Map.of(), List.of(), others));
+        assertThat(n2.homeService.fetch(ADA, true)).isInstanceOf(Answer.Refused.class);
+
+        var stopped = new SessionState.Ended(new End.Stopped("ada"), Instant.EPOCH);
+        Session ended =
+                new Session(id, NOTEBOOK, new KindId("jupyter"), Resources.NONE, n1.name, Instant.EPOCH, stopped);
+        n2.board.publish(new View(2, Map.of(id, ended), Map.of(), List.of(), others));
+        assertThat(n2.homeService.fetch(ADA, true)).isInstanceOf(Answer.Done.class);
+        assertThat(awaitMove(n2).state()).isEqualTo(Move.State.DONE);
     }
 
     private static Path aside(Node node) throws IOException {
