@@ -11,6 +11,7 @@ import com.microsoft.playwright.options.Cookie;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
@@ -372,6 +374,13 @@ class RStudioTest {
                             .at("/workspace/bytes")
                             .asLong())
                     .isPositive();
+            // All nodes share this machine, so the drained node takes another node's R for a direct sign-in.
+            Await.until(
+                    "the drained node has noticed that R ended",
+                    Duration.ofMinutes(1),
+                    () -> !remote.get("admin", "/api/v1/guests")
+                            .findValuesAsText("account")
+                            .contains("carrel-t-admin"));
             remote.requestSession("admin", "{\"app\":\"rstudio\",\"fresh\":true}");
             RStudioSessionClient fresh =
                     RStudioSessionClient.of(remote, "admin", remote.start("admin", "rstudio", "default"));

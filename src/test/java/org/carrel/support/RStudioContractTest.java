@@ -147,9 +147,7 @@ class RStudioContractTest {
     void activity_renews_the_cookie_and_sign_out_revokes_only_server_issued_cookies() throws Exception {
         RStudioPage page = page();
         page.initialize();
-        Reply soon = server.send(
-                "POST", "/rpc/console_input", page.body("console_input", "", "", 0), cookieHeaderOf(ANN), TOKEN);
-        assertThat(soon.head()).doesNotContain("user-id");
+        page.type("");
         server.halfAMinuteLater(ANN);
         Reply timer = server.send(
                 "POST",
@@ -163,6 +161,9 @@ class RStudioContractTest {
                         "POST", "/rpc/console_input", page.body("console_input", "", "", 0), cookieHeaderOf(ANN), TOKEN)
                 .head();
         assertThat(used).contains("Set-Cookie: user-id=" + ANN + "|");
+        Reply soon = server.send(
+                "POST", "/rpc/console_input", page.body("console_input", "", "", 0), cookieHeaderOf(ANN), TOKEN);
+        assertThat(soon.head()).as("within half a minute of a renewal").doesNotContain("user-id");
         String made = used.replaceAll("(?s).*Set-Cookie: user-id=([^;]*).*", "$1");
         assertThat(get("/", cookies(made)).status()).isEqualTo(200);
         Reply out = server.send("POST", "/auth-sign-out", "rs-csrf-token=tok", cookieHeaderOf(ANN));

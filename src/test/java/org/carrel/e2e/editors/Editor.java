@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.support.Await;
 
 /// The real editors, and the clicks and keys with which a user works in each of them.
 public enum Editor {
@@ -84,15 +85,18 @@ public enum Editor {
     /// Without extensions, VS Code has no console, so code runs in its terminal.
     VSCODE("code", Language.PYTHON, ".explorer-item") {
         @Override
-        Page openTerminal(Page page) {
-            // A restored terminal asks a second question, and either one can come first.
+        Page openTerminal(Page page) throws Exception {
+            // A restored terminal asks a second question. A browser that remembers the answer is not asked at all.
             Locator trust = page.getByText(Pattern.compile("Yes, I trust the authors|Trust Folder & Continue"));
-            trust.click();
             page.addLocatorHandler(trust, Locator::click);
-            // Playwright runs that handler before a pointer action, but not before a key.
-            page.locator(".part.statusbar").hover();
-            page.keyboard().press("Control+Shift+Backquote");
-            page.locator(".terminal.xterm.focus").waitFor();
+            Locator terminal = page.locator(".terminal.xterm.focus");
+            Await.until("a terminal has the focus", Sitting.TIMEOUT, () -> {
+                // Playwright runs that handler before a pointer action, but not before a key.
+                page.locator(".part.statusbar").hover();
+                page.keyboard().press("Control+Shift+Backquote");
+                page.waitForCondition(() -> terminal.count() > 0 || trust.count() > 0);
+                return trust.count() == 0;
+            });
             return page;
         }
 
@@ -146,7 +150,7 @@ public enum Editor {
     void prepare(Page page) {}
 
     /// @return the browser tab that has the terminal
-    abstract Page openTerminal(Page page);
+    abstract Page openTerminal(Page page) throws Exception;
 
     void showTerminal(Page terminal) {}
 
