@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// - "load": committed and measured resources, and the phi value of each monitored node. At most 16 kB.
 /// - "sessions": the ID, key and state of live sessions, oldest first. At most 96 kB; further sessions are only
 ///   counted.
-/// - "guests": users who work on the node without a Carrel session. At most 16 kB; omitted if there are none.
+/// - "guests": users who work on the node without a Carrel session. At most 16 kB; versions before 0.17.0 may omit it.
 ///
 /// Together, the entries fit in Pekko's frame size of 256 KiB. Unknown fields are ignored. A missing or invalid field
 /// invalidates the whole status.
@@ -67,6 +67,7 @@ final class NodeGossip {
     private final Memoized<About, String> encodedAbout = new Memoized<>();
     private final Memoized<LiveSessions, String> encodedSessions = new Memoized<>();
     private final Memoized<Load, String> encodedLoad = new Memoized<>();
+    private final Memoized<GuestList, String> encodedGuests = new Memoized<>();
     private Optional<Load> publishedLoad = Optional.empty();
     private final Memoized<String, About> decodedAbout = new Memoized<>();
     private final Memoized<String, LiveSessions> decodedSessions = new Memoized<>();
@@ -180,8 +181,8 @@ final class NodeGossip {
                 encodedLoad.of(loadToPublish(load(facts, details, watches, beat)), Json::text),
                 MAX_SMALL_ENTRY_LENGTH);
         put(entries, SESSIONS, encodedSessions.of(live(own), Json::text), MAX_LARGE_ENTRY_LENGTH);
-        if (!facts.guests().isEmpty())
-            put(entries, GUESTS, Json.text(guestList(facts.guests())), MAX_SMALL_ENTRY_LENGTH);
+        // An empty list is published too, because an entry that is left out keeps its last value.
+        put(entries, GUESTS, encodedGuests.of(guestList(facts.guests()), Json::text), MAX_SMALL_ENTRY_LENGTH);
         return entries;
     }
 

@@ -82,6 +82,28 @@ class NodeGossipTest {
     }
 
     @Test
+    void other_nodes_learn_that_the_last_guest_has_left() {
+        NodeGossip gossip = new NodeGossip();
+        Map<String, String> replicated = new HashMap<>(gossip.entries(view(FACTS), MORE, Map.of(), 1));
+        NodeFacts withoutGuests = charging(500);
+        replicated.putAll(gossip.entries(view(withoutGuests), MORE, Map.of(), 2));
+        assertThat(new NodeGossip()
+                        .read(replicated, N2, NOW)
+                        .orElseThrow()
+                        .facts()
+                        .guests())
+                .isEmpty();
+    }
+
+    @Test
+    void accepts_an_older_node_that_has_published_no_guests() {
+        Map<String, String> entries = new NodeGossip().entries(view(FACTS), MORE, Map.of(), 1);
+        entries.remove(NodeGossip.GUESTS);
+        assertThat(new NodeGossip().read(entries, N2, NOW).orElseThrow().facts().guests())
+                .isEmpty();
+    }
+
+    @Test
     void the_commit_is_a_field_of_its_own_that_older_nodes_leave_out() {
         Map<String, String> entries = new NodeGossip().entries(view(FACTS), MORE, Map.of(), 1);
         String about = entries.get(NodeGossip.ABOUT);
