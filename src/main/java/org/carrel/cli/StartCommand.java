@@ -20,6 +20,7 @@ import org.carrel.api.ProgressInfo;
 import org.carrel.api.SessionInfo;
 import org.carrel.api.StartRequest;
 import org.carrel.api.WaitInfo;
+import org.carrel.base.DelayedExit;
 import org.carrel.base.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,6 +48,9 @@ final class StartCommand extends ApiCommand {
     private static final String HOME_UNAVAILABLE = "urn:carrel:home-away";
     /// The attempts are one second apart.
     private static final int MAX_RECONNECTS = 300;
+
+    /// How long Ctrl-C waits for the current request and for leaving the queue.
+    private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(paramLabel = "APP", description = "Name of the app, as shown by `carrel apps`.")
     String app = "";
@@ -102,7 +106,10 @@ final class StartCommand extends ApiCommand {
         if (fresh && !yes) confirmFreshStart();
         Instant requestedAt = now();
         if (instead.isPresent()) stopOtherSession(client, instead.get());
-        SessionInfo session = requestStart(client);
+        SessionInfo session;
+        try (DelayedExit exit = new DelayedExit(queue ? CANCEL_TIMEOUT : Duration.ZERO)) {
+            session = requestStart(client, exit);
+        }
         if (session.state().equals("ready"))
             printProgress("The session is already running." + optionMismatchNotice(session));
         if (noWait || session.state().equals("ready")) return printResult(session, client);
@@ -152,7 +159,8 @@ final class StartCommand extends ApiCommand {
         return new CommandException(ExitCode.UNAVAILABLE, text.toString());
     }
 
-    private SessionInfo requestStart(ApiClient client) throws IOException, InterruptedException, CommandException {
+    private SessionInfo requestStart(ApiClient client, DelayedExit exit)
+            throws IOException, InterruptedException, CommandException {
         String ticket = null;
         String lastMessage = "";
         String type = "";
@@ -187,7 +195,11 @@ final class StartCommand extends ApiCommand {
                                 .orElse("");
                 if (!message.equals(lastMessage)) printProgress(message);
                 lastMessage = message;
-                TimeUnit.SECONDS.sleep(1);
+                if (!exit.isRequested()) TimeUnit.SECONDS.sleep(1);
+                if (exit.isRequested()) {
+                    client.delete(String.join("/", ApiProtocol.TICKETS, app, name.orElse("default"), ticket));
+                    throw new CommandException(ExitCode.FAILED, "Stopped waiting.");
+                }
             }
         }
     }

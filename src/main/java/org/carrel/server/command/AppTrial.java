@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Closer;
+import org.carrel.base.DelayedExit;
 import org.carrel.base.ProgramVersion;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.RequestId;

@@ -1,9 +1,11 @@
 package org.carrel.server.command;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Closer;
+import org.carrel.base.DelayedExit;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.WriteFault;
 import org.carrel.base.logging.Logging;
@@ -36,7 +38,7 @@ record SessionTrials(Settings settings, KindRegistry kinds, SourcePosition where
         if (!runsSessions()) return List.of();
         try (Closer closer = new Closer()) {
             closer.add(Logging.hideInfo());
-            DelayedExit exit = closer.add(new DelayedExit());
+            DelayedExit exit = closer.add(new DelayedExit(Duration.ofMinutes(1)));
             TrialHost host = closer.add(TrialHost.open(PrivilegedStartup.directories(settings)));
             boolean hasLaunched = tryMachine(new LaunchTrial(host, closer.add(host.openControl())), apps);
             if (app.isPresent()) return tryApp(new AppTrial(settings, kinds, host, exit), app.get());
