@@ -88,7 +88,13 @@ public enum Editor {
         Page openTerminal(Page page) throws Exception {
             // A restored terminal asks a second question. A browser that remembers the answer is not asked at all.
             Locator trust = page.getByText(Pattern.compile("Yes, I trust the authors|Trust Folder & Continue"));
-            page.addLocatorHandler(trust, Locator::click);
+            // The second question can replace the first at once, so Playwright must not wait for the button to go.
+            page.addLocatorHandler(
+                    trust,
+                    button -> {
+                        while (button.isVisible()) button.click();
+                    },
+                    new Page.AddLocatorHandlerOptions().setNoWaitAfter(true));
             Locator terminal = page.locator(".terminal.xterm.focus");
             Await.until("a terminal has the focus", Sitting.TIMEOUT, () -> {
                 // Playwright runs that handler before a pointer action, but not before a key.
