@@ -26,21 +26,8 @@
     <!-- Version 8 needs Jackson 3. -->
     <fabric8.version>7.8.0</fabric8.version>
     <junit.version>6.1.3</junit.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <sqlite.version>3.54.1.0</sqlite.version>
-    <format.jvm>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -XX:+UseSerialGC</format.jvm>
-    <format.files>target/format-checked src/main/java src/test/java</format.files>
-    <!-- most of what tests run, they run a few times: ten times the usual calls before the better compiler begins -->
-    <late.c2>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</late.c2>
-    <!-- Every buffer is checked for leaks. With -Dleak.records=4, a leak report also shows where it was used. -->
-    <leak.records>0</leak.records>
-    <test.jvms>4</test.jvms>
-    <test.reports>${project.build.directory}/surefire-reports</test.reports>
-    <!-- A tag expression that selects the tests; src/test/runner/run.sh has one for each tier. -->
-    <surefire.tags>!long</surefire.tags>
   </properties>
 
   <dependencies>
@@ -135,24 +122,9 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.6</version></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
-
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version><scope>test</scope></dependency>
-    <!-- Validates the JSON Schema of the settings, Apache 2.0 -->
-    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>1.5.9</version><scope>test</scope></dependency>
-    <!-- The fuzzer, Apache 2.0 -->
-    <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version><scope>test</scope></dependency>
-    <!-- Rserve's own Java client, LGPL 2.1 -->
-    <dependency><groupId>org.rosuda.REngine</groupId><artifactId>Rserve</artifactId><version>1.8.1</version><scope>test</scope></dependency>
-    <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>1.62.0</version><scope>test</scope></dependency>
-    <!-- only for its axe.min.js, the rules of accessibility -->
-    <dependency>
-      <groupId>com.deque.html.axe-core</groupId><artifactId>playwright</artifactId><version>4.10.2</version><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
   </dependencies>
 
+  <!-- ./carrel uses Maven only for the libraries (ADR 130). The other plugins serve IDEs and a plain `mvn package`. -->
   <build>
     <finalName>carrel</finalName>
     <plugins>
@@ -184,67 +156,13 @@
           <release>25</release>
           <fork>true</fork>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-this-escape,-classfile</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -XepOpt:NullAway:AnnotatedPackages=org.carrel -XepExcludedPaths:.*/target/.* -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidParam:OFF -Xep:InvalidInlineTag:OFF -Xep:UnescapedEntity:OFF -Xep:StringConcatToTextBlock:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
-            <!-- it runs for a minute: the better compiler costs more than it saves -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseParallelGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-serial,-this-escape,-try,-rawtypes</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
-              </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
-        <configuration>
-          <java>
-            <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
-          </java>
-        </configuration>
-        <executions><execution><phase>process-sources</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
         <configuration>
-          <argLine>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${leak.records} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseParallelGC -Xmx1g ${late.c2}</argLine>
-          <!-- Most tests wait for other programs, so several classes run at once, each in its own JVM. -->
-          <forkCount>${test.jvms}</forkCount>
-          <!-- The same order on every machine. Classes that mostly wait come early, and the simulator keeps both cores busy at the end. -->
-          <runOrder>alphabetical</runOrder>
-          <groups>${surefire.tags}</groups>
-          <reportsDirectory>${test.reports}</reportsDirectory>
-          <trimStackTrace>false</trimStackTrace>
+          <argLine>@src/test/runner/jvm-options</argLine>
+          <excludedGroups>long</excludedGroups>
         </configuration>
       </plugin>
       <plugin>
@@ -391,36 +309,27 @@
   </build>
 
   <profiles>
-    <!-- The formatter is a javac of today, which an old JVM of Maven's can't hold; there it runs in a JVM of the toolchain.
-         To format: mvn toolchains:select-jdk-toolchain exec:exec@format -->
+    <!-- Building the program passes -Dwithout.tests, so that it does not download the tests' large libraries. -->
     <profile>
-      <id>format-beside-an-old-maven-jvm</id>
-      <activation><jdk>(,22)</jdk></activation>
-      <properties><spotless.check.skip>true</spotless.check.skip></properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version>
-            <dependencies>
-              <dependency><groupId>com.palantir.javaformat</groupId><artifactId>palantir-java-format</artifactId><version>${palantir.version}</version></dependency>
-            </dependencies>
-            <configuration>
-              <executable>java</executable>
-              <includePluginDependencies>true</includePluginDependencies>
-            </configuration>
-            <executions>
-              <execution>
-                <id>check-format</id><phase>process-sources</phase><goals><goal>exec</goal></goals>
-                <configuration><commandlineArgs>${format.jvm} -cp %classpath src/build/Format.java check ${format.files}</commandlineArgs></configuration>
-              </execution>
-              <execution>
-                <id>format</id><phase>none</phase><goals><goal>exec</goal></goals>
-                <configuration><commandlineArgs>${format.jvm} -cp %classpath src/build/Format.java apply ${format.files}</commandlineArgs></configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <id>tests</id>
+      <activation><property><name>!without.tests</name></property></activation>
+      <dependencies>
+        <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><version>${junit.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version><scope>test</scope></dependency>
+        <!-- Validates the JSON Schema of the settings, Apache 2.0 -->
+        <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>1.5.9</version><scope>test</scope></dependency>
+        <!-- The fuzzer, Apache 2.0 -->
+        <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version><scope>test</scope></dependency>
+        <!-- Rserve's own Java client, LGPL 2.1 -->
+        <dependency><groupId>org.rosuda.REngine</groupId><artifactId>Rserve</artifactId><version>1.8.1</version><scope>test</scope></dependency>
+        <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>1.62.0</version><scope>test</scope></dependency>
+        <!-- only for its axe.min.js, the rules of accessibility -->
+        <dependency>
+          <groupId>com.deque.html.axe-core</groupId><artifactId>playwright</artifactId><version>4.10.2</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

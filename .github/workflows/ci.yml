@@ -54,4 +54,3 @@ jobs:
           name: test-logs
           path: |
             target/test-results
-            target/surefire-reports

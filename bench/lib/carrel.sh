@@ -181,9 +181,8 @@ harness_classes() {
     classes=$root/target/classes:$root/target/test-classes
     [ -z "${CARREL_BENCH_CLASSES:-}" ] || { classes=$CARREL_BENCH_CLASSES; return; } # compiled already, with what it needs
     say "compiling the harness"
-    (cd "$root" && mvn -q -B -ntp -DskipTests -Dspotless.check.skip=true package dependency:build-classpath \
-        -Dmdep.outputFile="$out/classpath") >"$out/mvn.log" 2>&1 || { tail -n 30 "$out/mvn.log" >&2; die "mvn failed"; }
-    classes=$classes:$(cat "$out/classpath")
+    "$root/carrel" test --compile || die "could not compile the harness"
+    classes=$classes:$(cat "$root/target/test.classpath")
 }
 
 start_harness() {

@@ -2,13 +2,16 @@
 # Builds the program in a checkout when its sources have changed. A release does not contain this file.
 # The script `carrel` sources this file and provides ROOT, TARGET, JDK, say, die and have.
 
+JAR_DATE=2026-11-22T00:00:00Z
+
 # Sources are compared with `.build-began`, so that an edit during a build causes another build. A jar that is newer
 # than `.build-ended` was built with plain Maven, and then the jar's own time counts.
 is_fresh() {
     jar=$TARGET/carrel.jar
     [ -f "$jar" ] && [ -d "$TARGET/lib" ] || return 1
+    [ ! -f "$TARGET/.build-began" ] || [ -f "$TARGET/.build-ended" ] || return 1 # The last build failed.
     mark=$TARGET/.build-began
-    [ -f "$mark" ] && [ -f "$TARGET/.build-ended" ] && [ -z "$(find "$jar" -newer "$TARGET/.build-ended")" ] || mark=$jar
+    [ -f "$mark" ] && [ -z "$(find "$jar" -newer "$TARGET/.build-ended")" ] || mark=$jar
     [ -z "$(find "$ROOT/pom.xml" "$ROOT/src/main" -newer "$mark" | head -n 1)" ]
 }
 
@@ -47,30 +50,100 @@ with_progress() { # $1: description, $2: log file, then the command
     say "$what: done in $seconds s"
 }
 
-maven_step() { # $1: description, $2: log file, then Maven's arguments
-    what=$1 log=$2
-    shift 2
+maven_step() { # $1: description, $2: log file, $3: POM, then Maven's arguments
+    what=$1 log=$2 pom=$3
+    shift 3
+    need_maven
+    # Maven's own work is over before the optimizing compiler would pay off.
     # shellcheck disable=SC2086  # a list of options
-    with_progress "$what" "$log" env JAVA_HOME="$JDK" mvn -B -ntp -f "$ROOT/pom.xml" "$@" ${CARREL_MAVEN_OPTIONS:-}
+    with_progress "$what" "$log" env JAVA_HOME="$JDK" MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" \
+        mvn -B -ntp -f "$pom" "$@" ${CARREL_MAVEN_OPTIONS:-}
 }
 
-build() {
-    is_fresh && return
+# Copies the program's libraries into a directory, and trims them.
+copy_program_libraries() { # $1: description, $2: log file, $3: directory, then more arguments for Maven
+    what=$1 log=$2 directory=$3
+    shift 3
+    maven_step "$what" "$log" "$ROOT/pom.xml" -Dlibraries="$directory" -Dwithout.tests \
+        dependency:copy-dependencies@lib dependency:copy-dependencies@ec2 dependency:copy-dependencies@mail \
+        dependency:copy-dependencies@ldap dependency:copy-dependencies@oidc dependency:copy-dependencies@kubernetes \
+        dependency:copy-dependencies@acme dependency:properties dependency:unpack@picocli-sources antrun:run@repack "$@"
+}
+
+need_program_libraries() {
+    [ ! -d "$TARGET/lib" ] || ! is_made_from "$ROOT/pom.xml" "$TARGET/lib" || return 0
+    rm -rf "${TARGET:?}/lib" "$TARGET/lib.pom" "$TARGET/picocli"
+    copy_program_libraries 'fetching libraries' "$TARGET/lib.log" "$TARGET/lib"
+    pom_without_version "$ROOT/pom.xml" >"$TARGET/lib.pom"
+}
+
+# Writes the class path of a POM's dependencies to a file, unless the file is up to date.
+resolve_class_path() { # $1: description, $2: POM, $3: file
+    if is_made_from "$2" "$3" && tr : '\n' <"$3" | xargs -d '\n' ls >/dev/null 2>&1; then return; fi
+    maven_step "$1" "$3.log" "$2" dependency:build-classpath -Dmdep.outputFile="$3"
+    pom_without_version "$2" >"$3.pom"
+}
+
+is_made_from() { [ -e "$2" ] && pom_without_version "$1" | cmp -s - "$2.pom"; } # $1: POM, $2: what Maven made from it
+pom_without_version() { sed '/^  <version>/d' "$1"; }
+program_version() { sed -n 's:^  <version>\(.*\)</version>.*:\1:p' "$ROOT/pom.xml" | head -n 1; }
+
+# Prints the class path for the compiler, relative to the checkout. It includes the optional libraries.
+program_libraries() { (cd "$ROOT" && find target/lib -name '*.jar' | LC_ALL=C sort | paste -s -d : -); }
+
+# Writes the version and the commit, for org.carrel.base.ProgramVersion. Naming the Git directory keeps a source archive
+# from getting the commit of a repository that it was unpacked in.
+write_version() {
+    mkdir -p "$TARGET/generated"
+    printf 'version=%s\ncommit=%s\n' "$(program_version)" \
+        "$(git --git-dir="$ROOT/.git" rev-parse --verify HEAD 2>/dev/null || true)" >"$TARGET/generated/carrel-version.properties"
+}
+
+# A concurrent build waits here, and then finds its work done.
+with_build_lock() {
     [ -w "$ROOT" ] || [ -w "$TARGET" ] || die "Carrel must be built first, but user $(id -un) cannot write to $ROOT"
-    need_maven
     mkdir -p "$TARGET"
-    if have flock; then # A concurrent build waits here, and then finds the jar up to date.
-        exec 9>"$TARGET/.build-lock"
-        flock 9
-        if is_fresh; then exec 9>&-; return; fi
+    {
+        ! have flock || flock 9
+        "$@" 9>&-
+    } 9>"$TARGET/.build-lock"
+}
+
+# Brings target/classes up to date, and with --tests also target/test-classes (ADR 130).
+compile_classes() {
+    need_program_libraries
+    write_version
+    if [ "${1:-}" = --tests ]; then
+        resolve_class_path 'fetching test libraries' "$ROOT/pom.xml" "$TARGET/test.classpath"
+        set -- "$(cat "$TARGET/test.classpath")"
     fi
-    first=
-    [ -d "${HOME:-/nowhere}/.m2/repository/io/netty" ] || first=" (the first build downloads libraries)"
+    with_progress compiling "$TARGET/build.log" run_compiler "$(program_libraries)" "$@"
+}
+
+run_compiler() {
+    cd "$ROOT" || exit
+    tool=target/compile-$(cat src/build/compile/*.java | cksum | cut -d ' ' -f 1)
+    if [ ! -d "$tool" ]; then
+        rm -rf target/compile-*
+        "$JDK/bin/javac" -J-XX:TieredStopAtLevel=1 -d "$tool.new" src/build/compile/*.java || exit
+        mv "$tool.new" "$tool"
+    fi
+    exec "$JDK/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xms256m -cp "$tool" Compile "$@"
+}
+
+build() { is_fresh || with_build_lock build_jar; }
+
+build_jar() {
+    is_fresh && return
     rm -f "$TARGET/.build-ended"
     : >"$TARGET/.build-began"
-    maven_step "building$first" "$TARGET/build.log" -Dmaven.test.skip=true -Dspotless.check.skip=true package
-    : >"$TARGET/.build-ended"
-    ! have flock || exec 9>&-
+    compile_classes
+    # The fixed date makes the same classes produce the same bytes. A running Carrel keeps the jar that it has opened.
+    printf 'Implementation-Title: Carrel\nImplementation-Version: %s\n' "$(program_version)" >"$TARGET/manifest"
+    "$JDK/bin/jar" -J-XX:TieredStopAtLevel=1 --create --file "$TARGET/carrel.jar.new" --date "$JAR_DATE" \
+        --manifest "$TARGET/manifest" --main-class org.carrel.main.Main -C "$TARGET/classes" .
+    mv -f "$TARGET/carrel.jar.new" "$TARGET/carrel.jar"
+    cat "$TARGET/generated/carrel-version.properties" >"$TARGET/.build-ended"
 }
 
 help_unbuilt() {
@@ -81,6 +154,7 @@ Carrel runs Shiny, Jupyter and RStudio sessions for many users.
   ./carrel up        Start Carrel with the settings in carrel.yaml
   ./carrel build     Build Carrel without starting it
   ./carrel test      Run the tests
+  ./carrel format    Format the changed sources
   ./carrel dist      Build the release archive and packages
 
 Carrel is not built yet. Run `./carrel build`, then `./carrel --help` to list all commands.

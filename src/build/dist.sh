@@ -25,7 +25,7 @@ dist() {
     need_maven
     # The jar names its commit, and committing changes no file time.
     commit=$(git -C "$ROOT" rev-parse HEAD 2>/dev/null) || commit=
-    [ -z "$commit" ] || grep -qs "$commit" "$TARGET/classes/carrel-version.properties" || rm -f "$TARGET/carrel.jar"
+    [ -z "$commit" ] || grep -qs "$commit" "$TARGET/.build-ended" || rm -f "$TARGET/carrel.jar"
     build
     identify_release
     name=carrel-$version stage=$TARGET/dist/carrel-$version
@@ -40,7 +40,7 @@ dist() {
 }
 
 identify_release() {
-    version=$(sed -n 's:^  <version>\(.*\)</version>.*:\1:p' "$ROOT/pom.xml" | head -n 1)
+    version=$(program_version)
     case $version in '' | *[!A-Za-z0-9.+-]*) die "could not read the version from $ROOT/pom.xml" ;; esac
     [ -n "${SOURCE_DATE_EPOCH:-}" ] || SOURCE_DATE_EPOCH=$(git -C "$ROOT" log -1 --format=%ct 2>/dev/null) ||
         SOURCE_DATE_EPOCH=$(stat -c %Y "$ROOT/pom.xml")
@@ -71,21 +71,17 @@ stage_files() {
 # Sets `libraries` to a directory with program/lib, the SBOM and the third-party notices, which later runs reuse.
 collect_libraries() {
     libraries=$TARGET/release-libraries
-    inputs=$(cat "$JDK/release" "$ROOT/pom.xml" "$ROOT/src/build/dist.sh" "$ROOT/src/build/notices/"* | sha256sum)
+    inputs=$(cat "$JDK/release" "$ROOT/pom.xml" "$ROOT"/src/build/*.sh "$ROOT/src/build/notices/"* | sha256sum)
     if have flock; then exec 8>"$libraries.lock" && flock 8; fi
     if [ ! -d "$libraries" ] || ! grep -qsxF "$inputs" "$libraries.inputs"; then copy_libraries; fi
     exec 8>&-
 }
 
-# Maven copies and trims the libraries again, because target/lib may still contain jars of earlier builds.
+# Maven copies and trims the libraries again, because the trimmed jars of a release have fixed times.
 copy_libraries() {
-    need_maven
     rm -rf "$libraries" "$libraries.inputs"
     export TZ=UTC # A jar stores local times.
-    maven_step 'collecting libraries' "$libraries.log" -Dlibraries="$libraries/program/lib" -Dreproducible \
-        dependency:copy-dependencies@lib dependency:copy-dependencies@ec2 dependency:copy-dependencies@mail \
-        dependency:copy-dependencies@ldap dependency:copy-dependencies@oidc dependency:copy-dependencies@kubernetes \
-        dependency:copy-dependencies@acme dependency:properties dependency:unpack@picocli-sources antrun:run@repack \
+    copy_program_libraries 'collecting libraries' "$libraries.log" "$libraries/program/lib" -Dreproducible \
         org.cyclonedx:cyclonedx-maven-plugin:makeBom
     for native in $NATIVES; do
         set -- "$libraries/program/lib"/*"$native".jar

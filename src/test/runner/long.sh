@@ -66,9 +66,7 @@ junit() { # $1: classes, separated by commas; then KEY=VALUE for the system prop
         set -- "$@" "-Dcarrel.$property"
         shift
     done
-    if is_in_series; then set -- "$@" "-DtempDir=surefire-$scenario" surefire:test; else set -- "$@" test; fi
-    run_maven "-Dtest=$classes" "-Dsurefire.tags=$tags" -Dtest.jvms=1 "-Dtest.reports=$CLASS_LOGS" \
-        "-Dcarrel.scenario=$scenario" ${cluster:+"-Djvm=$cluster/bin/java"} "$@"
+    run_junit 1 "$tags" "$classes" "-Dcarrel.scenario=$scenario" "$@"
 }
 
 # Runs `junit` without the methods that the full tier runs in the same way.
@@ -87,8 +85,6 @@ script() {
     tail -n "$MAX_LOG_LINES" "$log" >"$RESULTS/last-lines.txt"
     printf '%s\t%s\t-\tlast-lines.txt\n' "$outcome" "${1##*/}" >>"$RESULTS/results.tsv"
 }
-
-need_compiled_tests() { is_in_series || run_maven test-compile; }
 
 need_root() { is_root || die "the scenario $scenario must be run as root"; }
 
@@ -302,7 +298,7 @@ start_cluster() { # kubernetes, slurm or both
     cluster=$(mktemp -u /var/tmp/carrel.XXXXXX)
     trap stop_cluster EXIT
     with_progress "starting $*" "$RESULTS/cluster.log" "$ROOT/src/test/engines/cluster" start "$cluster" "$@"
-    # Only the test JVM enters the cluster, because Maven needs the network.
+    # Only the test JVM enters the cluster, because the runner may need the network.
     install -D /dev/stdin "$cluster/bin/java" <<END
 #!/bin/sh
 exec "$ROOT/src/test/engines/cluster" run "$cluster" "$JAVA_HOME/bin/java" "\$@"

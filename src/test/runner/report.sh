@@ -1,21 +1,26 @@
 # shellcheck shell=sh
 # The output of a test run: a progress line, the failures with their logs, the skipped tests and a summary.
 # ResultRecorder appends one line for each test to results.tsv: outcome, class, method, detail.
+# CostRecorder appends one line for each class to costs.tsv: class, seconds, CPU seconds.
 
 SERIES_LOGS=${CARREL_TEST_SERIES_LOGS:-}
 unset CARREL_TEST_SERIES_LOGS # A Carrel that inherited this variable would warn about an unknown setting.
 RESULTS=${SERIES_LOGS:-$TARGET}/test-results
-CLASS_LOGS=${SERIES_LOGS:-$TARGET}/surefire-reports
+CLASS_LOGS=$RESULTS/classes
 MAX_FAILURES_SHOWN=10
 MAX_LOG_LINES=40
+DEAREST_CLASSES_SHOWN=10
+# A class of the default tier should need less than 8 seconds of CPU. The limit leaves room for slower machines.
+MAX_CLASS_CPU_SECONDS=30
 # Without a terminal, each progress report is a line of its own.
 PROGRESS_INTERVAL_SECONDS=60
 
 start_run() {
-    rm -rf "$RESULTS" "$CLASS_LOGS"
-    mkdir -p "$RESULTS"
+    rm -rf "$RESULTS"
+    mkdir -p "$CLASS_LOGS"
     : >"$RESULTS/results.tsv"
     started=$(date +%s) verdict=passed
+    compile_tests
 }
 
 count() { grep -c "^$1" "$RESULTS/results.tsv" || true; }
@@ -27,21 +32,54 @@ elapsed() {
 
 progress() {
     if [ -s "$RESULTS/results.tsv" ]; then printf '%s tests run, %s failed' "$(count '')" "$(count failed)"
-    elif grep -qs 'T E S T S' "$RESULTS/maven.log"; then printf 'running the first test'
-    elif [ -n "$SERIES_LOGS" ]; then printf 'starting'
-    else printf 'compiling'; fi
+    else printf 'running the first test'; fi
     printf ' (%s)' "$(elapsed)"
 }
 
-show_progress_while_alive() { # $1: process ID
+is_any_alive() {
+    for process; do ! kill -0 "$process" 2>/dev/null || return 0; done
+    return 1
+}
+
+show_progress_while_alive() { # process IDs
     ticks=0
-    while sleep 0.1 && kill -0 "$1" 2>/dev/null; do
-        if [ -t 2 ]; then printf '\r\033[Kcarrel: %s' "$(progress)" >&2
-        elif [ $((ticks % PROGRESS_INTERVAL_SECONDS)) -eq 0 ]; then say "$(progress)"; fi
+    while sleep 0.25 && is_any_alive "$@"; do
         ticks=$((ticks + 1))
-        sleep 0.9
+        if [ -t 2 ]; then [ $((ticks % 4)) -ne 0 ] || printf '\r\033[Kcarrel: %s' "$(progress)" >&2
+        elif [ $((ticks % (4 * PROGRESS_INTERVAL_SECONDS))) -eq 0 ]; then say "$(progress)"; fi
     done
     [ ! -t 2 ] || printf '\r\033[K' >&2
+}
+
+record_failure() { # $1: class, $2: reason
+    printf '%s\n' "$2" >"$RESULTS/$1.txt"
+    printf 'failed\t%s\t-\t%s.txt\n' "$1" "$1" >>"$RESULTS/results.tsv"
+}
+
+# A worker writes into a class's file in `taken` when the class has ended. A test can end the JVM with any status.
+record_unfinished_classes() {
+    for taken in "$RESULTS"/taken/*; do
+        [ ! -e "$taken" ] || [ -s "$taken" ] ||
+            record_failure "${taken##*/}" "The JVM ended during this class. See ${RESULTS#"$ROOT"/}/jvms.log."
+    done
+}
+
+show_dearest_classes() {
+    [ -s "$RESULTS/costs.tsv" ] || return 0
+    sort -t '	' -k 3,3 -n -r "$RESULTS/costs.tsv" | awk -F '\t' -v shown="$DEAREST_CLASSES_SHOWN" '
+        BEGIN { print "carrel: the classes that used the most CPU:"; printf "  %7s %9s  %s\n", "CPU", "ELAPSED", "CLASS" }
+        NR <= shown { sub(/.*\./, "", $1); printf "  %5d s %7d s  %s\n", $3, $2, $1 }
+        { total += $3 }
+        END { printf "  %5d s %9s  all %d classes\n", total, "", NR }' >&2
+}
+
+# Only the tests of the whole program may be expensive.
+enforce_class_budget() {
+    [ -s "$RESULTS/costs.tsv" ] || return 0
+    awk -F '\t' -v limit="$MAX_CLASS_CPU_SECONDS" '$3 > limit && $1 !~ /^org\.carrel\.e2e\./' "$RESULTS/costs.tsv" |
+        while read -r class _ cpu; do
+            record_failure "$class" "The class used $cpu s of CPU, and the default tier allows $MAX_CLASS_CPU_SECONDS s. Make it cheaper, or tag it \"slow\"."
+        done
 }
 
 indent() { cut -c 1-300 | sed 's/^/    /' >&2; }
@@ -88,13 +126,6 @@ show_skipped() {
         sort >&2
 }
 
-# Maven failed although no test did: a compiler error, a formatting error, or a test JVM that crashed.
-show_build_errors() {
-    grep -q '^\[ERROR\]' "$RESULTS/maven.log" 2>/dev/null || return 0
-    printf '\nThe build failed. Errors in %s:\n' "${RESULTS#"$ROOT"/}/maven.log" >&2
-    grep -E '^\[(ERROR|WARNING)\]' "$RESULTS/maven.log" | head -n "$MAX_LOG_LINES" | indent
-}
-
 finish_run() {
     show_skipped
     if [ "$(count failed)" -gt 0 ]; then
@@ -102,12 +133,12 @@ finish_run() {
         show_failures
         show_causes
     elif [ "$verdict" = FAILED ]; then
-        show_build_errors
+        show_log 'Output of the test JVMs' "$RESULTS/jvms.log"
     elif [ "$(count passed)" -eq 0 ]; then
         verdict=FAILED
         say 'no test was run'
     fi
-    say "tests $verdict in $(elapsed); logs are in ${RESULTS#"$ROOT"/} and ${CLASS_LOGS#"$ROOT"/}"
+    say "tests $verdict in $(elapsed); logs are in ${RESULTS#"$ROOT"/}"
     say "$(count passed) passed, $(count failed) failed, $(count skipped) skipped"
     [ "$verdict" = passed ]
 }

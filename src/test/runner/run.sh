@@ -2,6 +2,8 @@
 # `./carrel test`: selects a tier or a scenario, installs what it needs, runs it and reports the result.
 # The script `carrel` sources this file after src/build/checkout.sh, and provides ROOT, TARGET, say, die, have and find_jdk.
 
+# shellcheck source=src/build/check.sh
+. "$ROOT/src/build/check.sh"
 # shellcheck source=src/test/runner/packages.sh
 . "$ROOT/src/test/runner/packages.sh"
 # shellcheck source=src/test/runner/report.sh
@@ -17,25 +19,34 @@ DEFAULT_TAGS='!long & (default | !(real | browser | slow))'
 REST_TAGS='!long & !default & (real | browser | slow)'
 FULL_TAGS='!long'
 
+# Most classes wait for other programs, so a tier runs more JVMs than there are cores. Only some of them take the classes
+# that start real nodes, because more nodes than that would miss their own timeouts.
+TEST_JVMS=4
+NODE_JVMS=2
+MACHINE_LOCK=${CARREL_TEST_LOCK:-/tmp/carrel-tests.lock}
+
 test_usage() {
     cat <<'END'
 usage: ./carrel test [OPTION]...                Run the default tier, which covers the whole product once.
-       ./carrel test CLASS[#METHOD]...          Run the named tests.
+       ./carrel test CLASS[#METHOD]...          Compile what has changed, and run the named tests.
        ./carrel test --long                     List the long scenarios.
        ./carrel test --long NAME [KEY=VALUE]... Run a long scenario. KEY=VALUE overrides one of its parameters.
        ./carrel test --long NAME NAME...        Run several long scenarios, and print one table.
        ./carrel test --long all [KEY=VALUE]...  Run every scenario at its smallest size, unless it has passed on this code.
 
+  --compile      Only compile the program and the tests.
   --quick        Run only the fast tests that need no other programs.
-  --full         Run every test except the long scenarios.
-  --rest         Run the tests of --full that are not in the default tier.
+  --full         Run every test except the long scenarios, and check all sources.
+  --rest         Run the part of --full that is not in the default tier.
   --small        Run a long scenario at its smallest size.
   --jobs=N       Run N long scenarios at a time (default: 1). With more than one per core, tests time out.
   --keep-passed  With --long all, also skip the scenarios that passed on other code.
   --no-install   Install nothing. A missing package fails the run.
   --require-all  Fail instead of skipping a test that cannot run on this machine (default for root).
+  -DKEY=VALUE    Set a system property in the tests' JVMs.
 
-As root, missing packages are installed with apt-get. Logs are in target/test-results and target/surefire-reports.
+As root, missing packages are installed with apt-get. Logs are in target/test-results.
+A second run on the same machine waits until the first has ended.
 END
 }
 
@@ -46,26 +57,52 @@ run_tests() {
         return
     fi
     find_jdk
-    need_maven
     cd "$ROOT" || exit
     export JAVA_HOME="$JDK" PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1
-    # Maven's own work is over before the optimizing compiler would pay off.
-    export MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}"
-    case $tier in
-    long) case $names in all | *,*) run_series ;; *) run_scenario "$names" ;; esac ;;
-    quick) run_tier "$QUICK_TAGS" ;;
-    default) need_packages_of default && run_tier "$DEFAULT_TAGS" ;;
-    full) need_packages_of full && run_tier "$FULL_TAGS" ;;
-    rest) need_packages_of full && start_run && run_maven "-Dsurefire.tags=$REST_TAGS" test && finish_run ;;
-    named) start_run && run_maven "-Dsurefire.tags=$FULL_TAGS" "-Dtest=$names" test && finish_run ;;
+    case $tier/$names in
+    compile/) compile_tests ;;
+    long/all | long/*,*) run_series ;;
+    *) with_machine_lock "run_$tier" ;;
     esac
 }
+
+run_quick() { run_tier "$QUICK_TAGS" changed; }
+run_default() { need_packages_of default && run_tier "$DEFAULT_TAGS" changed; }
+run_rest() { need_packages_of full && run_tier "$REST_TAGS" all; }
+run_full() { need_packages_of full && run_tier "$FULL_TAGS" all; }
+run_long() { run_scenario "$names"; }
+
+run_named() {
+    start_run
+    case $names in
+    *[,*?]*) run_junit "$NODE_JVMS" "$FULL_TAGS" "$names" ;;
+    # One class starts too few nodes to repay the training of a new startup cache.
+    *) run_junit 1 "$FULL_TAGS" "$names" -Dcarrel.train=false ;;
+    esac
+    finish_run
+}
+
+# One run fills the machine, and a second one would make both fail. A series holds the lock for its scenarios.
+with_machine_lock() {
+    if is_in_series || ! have flock; then
+        "$@"
+        return
+    fi
+    [ -e "$MACHINE_LOCK" ] || (umask 022 && : >"$MACHINE_LOCK")
+    {
+        flock -n 6 || { say 'waiting for another test run on this machine' && flock 6; }
+        "$@" 6<&-
+    } 6<"$MACHINE_LOCK"
+}
+
+# A series has compiled everything before its first scenario.
+compile_tests() { is_in_series || with_build_lock compile_classes --tests; }
 
 read_test_options() {
     tier=default names='' parameters='' small='' install=yes require_all='' jobs=1 keep_passed=''
     for argument; do
         case $argument in
-        --quick | --full | --rest | --long)
+        --compile | --quick | --full | --rest | --long)
             [ "$tier" = default ] || die "--$tier and $argument cannot be combined"
             tier=${argument#--}
             ;;
@@ -76,6 +113,7 @@ read_test_options() {
         --no-install) install='' ;;
         --require-all) require_all=yes ;;
         -h | --help) test_usage; exit ;;
+        -D?*) parameters="$parameters $argument" ;;
         -*) die "unknown option \"$argument\"; see ./carrel test --help" ;;
         *=*) parameters="$parameters -Dcarrel.$argument" ;;
         *) names=${names:+$names,}$argument ;;
@@ -93,47 +131,55 @@ read_test_options() {
     if is_root && [ "$tier" != quick ] && [ "$tier" != named ]; then require_all=yes; fi
 }
 
-run_tier() { # $1: tag expression
+run_tier() { # $1: tag expression, $2: the sources to check, all or changed
     start_run
-    # The compiler uses one core, so the format and the scripts are checked beside it.
-    { check_format && check_scripts; } >"$RESULTS/scripts.log" 2>&1 &
-    scripts=$!
-    run_maven "-Dsurefire.tags=$1" verify
-    if wait "$scripts"; then
-        sed -n '/^carrel: skipped/p' "$RESULTS/scripts.log" >&2
+    run_checks "$2" >"$RESULTS/checks.log" 2>&1 </dev/null &
+    checks=$!
+    run_junit "$TEST_JVMS" "$1" '*Test'
+    if wait "$checks"; then
+        sed -n '/^carrel: skipped/p' "$RESULTS/checks.log" >&2
     else
         verdict=FAILED
-        show_log 'The checks of the format and the scripts failed' "$RESULTS/scripts.log"
+        show_log 'The checks of the sources and the scripts failed' "$RESULTS/checks.log"
     fi
+    show_dearest_classes
+    [ "$tier" != default ] || enforce_class_budget
     finish_run
 }
 
-check_format() {
-    # shellcheck disable=SC2086  # a list of options
-    mvn -B -ntp -q ${CARREL_MAVEN_OPTIONS:-} spotless:check </dev/null
+run_checks() { # $1: all or changed
+    checks_failed=''
+    check_sources "$1" || checks_failed=yes
+    [ "$1" = changed ] || test_scripts || checks_failed=yes
+    [ -z "$checks_failed" ]
 }
 
-check_scripts() {
-    if [ -n "$require_all" ] || { have shellcheck && have npm; }; then
-        src/build/lint/run || return 1
-        sh src/test/sh/lint-test.sh || return 1
-    else
-        say 'skipped the script linters: they require shellcheck and npm'
-    fi
+test_scripts() {
+    if [ -n "$require_all" ] || { have shellcheck && have npm; }; then sh src/test/sh/lint-test.sh || return 1; fi
     if have dpkg-deb; then sh src/test/sh/package-test.sh || return 1
     else say 'skipped the package tests: they require dpkg-deb'; fi
-    sh src/test/sh/carrel-script-test.sh
+    sh src/test/sh/build-test.sh && sh src/test/sh/carrel-script-test.sh
 }
 
-# Runs Maven with its output in a file, and reports progress meanwhile. A failure sets the verdict.
-run_maven() {
-    # A Carrel that inherited the runner's variables would warn about unknown settings.
-    # shellcheck disable=SC2086  # lists of options
-    env -u CARREL_TEST_GITHUB -u CARREL_TEST_SCENARIO_LIMIT mvn -B -ntp "$@" -Dspotless.check.skip=true ${require_all:+-Dcarrel.require=all} $parameters "-Dcarrel.results=$RESULTS" \
-        -Dmaven.test.redirectTestOutputToFile=true ${CARREL_MAVEN_OPTIONS:-} >>"$RESULTS/maven.log" 2>&1 </dev/null &
-    maven=$!
-    trap 'kill "$maven" 2>/dev/null; exit 130' INT TERM
-    show_progress_while_alive "$maven"
-    wait "$maven" || verdict=FAILED
+# Runs test classes in JVMs that share the work (see TestWorker), and reports progress meanwhile.
+run_junit() { # $1: number of JVMs, $2: tag expression, $3: classes; then options for the JVMs
+    jvms=$1 tag_expression=$2 class_patterns=$3 workers=''
+    shift 3
+    rm -rf "$RESULTS/taken"
+    trap 'kill $workers ${checks:-} 2>/dev/null; exit 130' INT TERM
+    for jvm in $(seq "$jvms"); do
+        if [ "$jvm" -le "$NODE_JVMS" ]; then lane=NODES; else lane=NO_NODES; fi
+        # A Carrel that inherited the runner's variables would warn about unknown settings.
+        # shellcheck disable=SC2086  # a list of options
+        env -u CARREL_TEST_GITHUB -u CARREL_TEST_SCENARIO_LIMIT -u CARREL_TEST_LOCK "${cluster:-$JDK}/bin/java" \
+            @src/test/runner/jvm-options "$@" ${require_all:+-Dcarrel.require=all} $parameters "-Dcarrel.results=$RESULTS" \
+            -cp "$TARGET/test-classes:$TARGET/classes:$(cat "$TARGET/test.classpath")" \
+            org.carrel.support.tier.TestWorker "$lane" "$tag_expression" "$class_patterns" >>"$RESULTS/jvms.log" 2>&1 </dev/null &
+        workers="$workers $!"
+    done
+    # shellcheck disable=SC2086  # a list of process IDs
+    show_progress_while_alive $workers
+    for worker in $workers; do wait "$worker" || verdict=FAILED; done
     trap 'exit 130' INT TERM
+    record_unfinished_classes
 }

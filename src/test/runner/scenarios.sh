@@ -304,7 +304,6 @@ scenario_rstudio_class() { need_root && junit RStudioWithoutAccountsTest; }
 scenario_shiny_versions() {
     need_root
     need_packages debootstrap
-    need_compiled_tests
     script src/test/link/matrix "$CACHE/shiny-versions" ${small:+trixie}
 }
 

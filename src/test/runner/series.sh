@@ -16,7 +16,7 @@ run_series() {
     mkdir -p "$SERIES"
     exec 8>"$SERIES/.lock"
     flock -n 8 || die 'another series of scenarios is running in this checkout'
-    [ -z "$pending" ] || run_pending 8>&-
+    [ -z "$pending" ] || with_machine_lock run_pending 8>&-
     show_table
 }
 
@@ -60,9 +60,7 @@ has_passed() {
 run_pending() {
     require_all=yes
     need_packages_of full
-    maven_step 'building Carrel and its tests' "$SERIES/build.log" -DskipTests -Dspotless.check.skip=true package
-    # Maven leaves an unchanged jar alone, and a scenario that took it for outdated would build under the others.
-    is_fresh || touch "$TARGET/carrel.jar"
+    compile_tests
     "$ROOT/carrel" build
     rm -rf "$SERIES/.taken" "$SERIES/.dist"
     mkdir "$SERIES/.taken"

@@ -28,6 +28,8 @@ public final class ProgramJar {
     private static final List<String> NO_PROFILES =
             List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:-AOTRecordTraining");
     private static final int TRAINING_SECONDS = 120;
+    /// The runner turns the training off for a single class, which then uses only a cache that already exists.
+    private static final boolean MAY_TRAIN = !"false".equals(System.getProperty("carrel.train"));
     private static final Path CLASSES = Path.of("target", "classes");
 
     private static final TestArtifactCache ARTIFACTS = new TestArtifactCache(key());
@@ -162,6 +164,7 @@ public final class ProgramJar {
 
     /// Runs the training command and returns whether it created the cache file.
     private static boolean train(List<String> command, Path file) throws IOException {
+        if (!MAY_TRAIN) return false;
         Path logFile = Path.of(file + ".log");
         try {
             Process training = new ProcessBuilder(command)

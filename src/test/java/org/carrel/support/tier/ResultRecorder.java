@@ -19,8 +19,8 @@ import org.junit.platform.launcher.TestIdentifier;
 /// `src/test/runner/report.sh` makes the progress line and the summary. The columns are outcome, class, method (`-` for
 /// a whole class) and detail: the reason for a skip, or the file with the stack trace of a failure.
 public final class ResultRecorder implements TestExecutionListener {
-    private static final Pattern FRAMEWORK_FRAME = Pattern.compile(
-            "(?m)^\\s+at (org\\.junit\\.|org\\.apache\\.maven\\.|java\\.base/java\\.(util|lang\\.reflect)\\.).*\\R");
+    private static final Pattern FRAMEWORK_FRAME =
+            Pattern.compile("(?m)^\\s+at (org\\.junit\\.|java\\.base/java\\.(util|lang\\.reflect)\\.).*\\R");
 
     private final Optional<Path> directory =
             Optional.ofNullable(System.getProperty("carrel.results")).map(Path::of);

@@ -115,7 +115,7 @@ class TiersTest {
         return places;
     }
 
-    /// Surefire looks only at top-level classes whose name ends with `Test`, unless a scenario names the class.
+    /// The runner looks only at top-level classes whose name ends with `Test`, unless a scenario names the class.
     private static boolean isIn(String tier, TestDescriptor test) {
         return className(test).endsWith("Test")
                 && !source(test).getJavaClass().isMemberClass()

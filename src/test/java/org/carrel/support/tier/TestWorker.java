@@ -1,0 +1,103 @@
+package org.carrel.support.tier;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.LauncherSession;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/// One of the JVMs that `src/test/runner/run.sh` starts. The workers of a run have the same list of classes, and each
+/// takes the next class that no other has taken. A class runs once, whatever its result.
+///
+/// The arguments are the [Lane], a tag expression (empty for all tests) and the patterns of a [TestSelection].
+public final class TestWorker {
+    private static final Path TEST_CLASSES = Path.of("target/test-classes");
+
+    enum Lane {
+        /// Takes the classes that start real nodes first, because they take the longest.
+        NODES,
+        NO_NODES
+    }
+
+    private final Path results = Path.of(Objects.requireNonNull(System.getProperty("carrel.results")));
+    private final ClassLog log = new ClassLog();
+    private final Launcher launcher;
+    private final String tags;
+    private final TestSelection selection;
+
+    private TestWorker(Launcher launcher, String tags, TestSelection selection) {
+        this.launcher = launcher;
+        this.tags = tags;
+        this.selection = selection;
+    }
+
+    /// Always exits, because tests can leave threads behind. The results of the tests do not affect the status.
+    public static void main(String[] arguments) {
+        PrintStream errors = System.err;
+        try (LauncherSession session = LauncherFactory.openSession()) {
+            new TestWorker(session.getLauncher(), arguments[1], TestSelection.parse(arguments[2]))
+                    .run(Lane.valueOf(arguments[0]));
+        } catch (TestSelection.NoMatchException unknown) {
+            errors.println(unknown.getMessage());
+            System.exit(2);
+        } catch (IOException | RuntimeException | Error failed) {
+            failed.printStackTrace(errors);
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    private void run(Lane lane) throws IOException, TestSelection.NoMatchException {
+        Path taken = Files.createDirectories(results.resolve("taken"));
+        PrintStream output = new PrintStream(log, true, StandardCharsets.UTF_8);
+        System.setOut(output);
+        System.setErr(output);
+        for (String name : classesFor(lane)) {
+            Path marker = taken.resolve(name);
+            try {
+                Files.createFile(marker);
+            } catch (FileAlreadyExistsException byAnotherWorker) {
+                continue;
+            }
+            runClass(name);
+            Files.writeString(marker, "ended");
+        }
+    }
+
+    private List<String> classesFor(Lane lane) throws IOException, TestSelection.NoMatchException {
+        List<String> withNodes = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (String name : selection.classesIn(TEST_CLASSES)) (startsNodes(name) ? withNodes : others).add(name);
+        if (lane == Lane.NODES) others.addAll(0, withNodes);
+        return others;
+    }
+
+    /// The fixtures that start real nodes are in the package `e2e`.
+    private static boolean startsNodes(String name) throws IOException {
+        Path file = TEST_CLASSES.resolve(name.replace('.', '/') + ".class");
+        return Files.readString(file, StandardCharsets.ISO_8859_1).contains("org/carrel/e2e/");
+    }
+
+    private void runClass(String name) throws IOException {
+        LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectClass(name))
+                .filters(selection.methodsOf(name));
+        if (!tags.isEmpty()) request.filters(TagFilter.includeTags(tags));
+        TestPlan plan = launcher.discover(request.build());
+        if (!plan.containsTests()) return;
+        log.switchTo(results.resolve("classes/" + name + "-output.txt"));
+        launcher.execute(plan);
+        Thread.interrupted(); // A test's interrupt must not reach the next class.
+    }
+}
