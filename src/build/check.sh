@@ -83,7 +83,7 @@ check_program() {
     [ -s "$lists/program" ] || return 0
     need_checkers
     # shellcheck disable=SC2086  # a list of options
-    "$JDK/bin/java" $checker_options -m jdk.compiler/com.sun.tools.javac.Main --release 25 -encoding UTF-8 -parameters \
+    "$JDK/bin/java" $checker_options com.sun.tools.javac.Main --release 25 -encoding UTF-8 -parameters \
         -Xlint:all,-processing,-serial,-this-escape,-classfile -Werror -proc:none \
         -XDcompilePolicy=simple --should-stop=ifError=FLOW -XDaddTypeAnnotationsToSymbol=true \
         -processorpath "$checkers" "$ERROR_PRONE" -cp "target/classes:$(program_libraries)" -d "$lists/classes" "@$lists/program"

@@ -30,6 +30,7 @@ before=
 for word in "\$@"; do
     [ "\$before" != --starter ] || { echo starter >"\$word"; echo starter >>"$box/starter-trained"; exit 0; }
     before=\$word
+    case \$word in Compile | *.TestWorker | */Format.java) exec "$box/bin/\${word##*[./]}-stub" "\$@" ;; esac
     case \$word in -XX:AOTCacheOutput=*)
         [ ! -f "$box/aot-breaks" ] || exit 134
         echo cache >"\${word#-XX:AOTCacheOutput=}"
@@ -46,7 +47,9 @@ echo "java $2 pid=\$\$ LC_ALL=\${LC_ALL-none} LANG=\${LANG-none}"
 for word in "\$@"; do echo "[\$word]"; done
 END
     chmod +x "$1/bin/java"
-    cp "$1/bin/java" "$1/bin/javac"
+    printf '#!/bin/sh\nmkdir -p "$3"\n' >"$1/bin/javac"
+    printf '#!/bin/sh\necho jar >"$4"\n' >"$1/bin/jar"
+    chmod +x "$1/bin/javac" "$1/bin/jar"
 }
 
 # A project of its own for each test: $home holds the script, a source, stub tools on PATH
@@ -55,7 +58,7 @@ fresh_home() {
     home="$box/a home"
     mkdir -p "$home/src/main" "$home/src/build" "$box/bin" "$box/jvm" "$box/elsewhere"
     cp "$project/carrel" "$home/carrel"
-    cp -R "$project"/src/build/*.sh "$project/src/build/notices" "$home/src/build/"
+    cp -R "$project"/src/build/*.sh "$project/src/build/notices" "$project/src/build/compile" "$project/src/build/check" "$home/src/build/"
     printf '<project>\n  <version>0.7</version>\n</project>\n' >"$home/pom.xml"
     echo one >"$home/src/main/A.java"
     touch -d '1 hour ago' "$home/pom.xml" "$home/src/main/A.java" "$home/src/main"
@@ -65,20 +68,23 @@ for word in "\$@"; do
     case \$word in -Dlibraries=*)
         libs=\${word#*=}
         mkdir -p "\$libs"
-        for lib in b a net-linux-x86_64 net-linux-aarch_64; do echo \$lib >"\$libs/\$lib.jar"; done
+        for lib in b a; do echo \$lib >"\$libs/\$lib.jar"; done
+        [ "\$libs" != "$home/target/lib" ] || { echo fetched >>"$home/fetches"; exit; }
+        for lib in net-linux-x86_64 net-linux-aarch_64; do echo \$lib >"\$libs/\$lib.jar"; done
         [ ! -f "$box/no-arm" ] || rm "\$libs/net-linux-aarch_64.jar"
-        exit
+        ;;
+    -Dmdep.outputFile=*) echo "$home/pom.xml" >"\${word#*=}"
     esac
 done
+END
+    cat >"$box/bin/Compile-stub" <<END
+#!/bin/sh
 echo built >>"$box/builds"
 if [ -f "$box/build-breaks" ]; then echo 'A.java:1: error: no such thing'; exit 1; fi
 [ ! -f "$box/edit" ] || { sleep 0.05; touch "$home/src/main/A.java"; sleep 0.05; }
-mkdir -p "$home/target/lib"
-echo jar >"$home/target/carrel.jar"
-echo b >"$home/target/lib/b.jar"
-echo a >"$home/target/lib/a.jar"
 END
-    chmod +x "$box/bin/mvn"
+    chmod +x "$box/bin/mvn" "$box/bin/Compile-stub"
+    export CARREL_TEST_LOCK="$box/lock"
     unset LANG LC_ALL SOURCE_DATE_EPOCH JAVA_HOME CARREL_JAVA_HOME CARREL_JAVA_OPTIONS CARREL_MAVEN_OPTIONS
     PATH=$box/bin:/usr/bin:/bin
     CARREL_JDK_PLACES=$box/jvm
@@ -122,6 +128,15 @@ builds_when_newer() {
     "$home/carrel" up
     equal 2 "$(builds)"
 }
+fetches_when_the_pom_changes() {
+    "$home/carrel" up
+    touch -d '+2 seconds' "$home/src/main/A.java"
+    "$home/carrel" up
+    equal fetched "$(cat "$home/fetches")"
+    echo '<dependency/>' >>"$home/pom.xml"
+    "$home/carrel" up
+    equal 'fetched fetched' "$(xargs <"$home/fetches")"
+}
 builds_when_gone() {
     "$home/carrel" up
     touch -d '+2 seconds' "$home/src/main" # as the removal of a file does
@@ -144,7 +159,7 @@ broken_build() {
 }
 no_maven() {
     mkdir "$box/few"
-    for tool in sh dirname readlink find head id cat printf; do ln -s "$(command -v $tool)" "$box/few/$tool"; done
+    for tool in sh dirname readlink find head id cat printf mkdir rm; do ln -s "$(command -v $tool)" "$box/few/$tool"; done
     PATH=$box/few expect 'apt-get install maven' "$home/carrel" up
 }
 by_link() {
@@ -261,36 +276,80 @@ is_replaced() {
     equal "$(sed -n 's/^script=//p' "$box/pids")" "$(sed -n 's/.*pid=\([0-9]*\).*/\1/p' "$box/pids")"
 }
 help_unbuilt() { expect './carrel demo' "$home/carrel" --help; equal 0 "$(builds)"; }
-has_test_runner() { # with stub script checks, and a stub mvn that reports the lines of $box/results
-    mkdir -p "$home/src/build/lint" "$home/src/test/sh"
+has_test_runner() { # with stub checks, and stub workers of which one reports the lines of $box/results
+    mkdir -p "$home/src/build/lint" "$home/src/test/sh" "$home/src/test/java"
     cp -R "$project/src/test/runner" "$home/src/test/"
-    for script in src/build/lint/run src/test/sh/lint-test.sh src/test/sh/package-test.sh src/test/sh/carrel-script-test.sh; do
-        printf '#!/bin/sh\necho "seen: %s"\n' "$script" >"$home/$script"
+    echo 'missing_packages_of() { :; }' >>"$home/src/test/runner/packages.sh"
+    touch "$home/src/test/java/ATest.java"
+    for script in src/build/lint/run src/test/sh/lint-test.sh src/test/sh/package-test.sh src/test/sh/build-test.sh \
+        src/test/sh/carrel-script-test.sh; do
+        printf '#!/bin/sh\necho "seen: %s $*"\n' "$script" >"$home/$script"
         chmod +x "$home/$script"
     done
     printf 'passed\torg.ATest\t%s\t\n' one two three >"$box/results"
-    cat >"$box/bin/mvn" <<END
+    printf 'org.ATest\t2.0\t1.0\n' >"$box/costs"
+    stub java-stub "for list; do :; done; echo the format was checked: \$(cat \"\$list\"); [ ! -f '$box/unformatted' ]"
+    cat >"$box/bin/TestWorker-stub" <<END
 #!/bin/sh
-case "\$*" in *spotless:check) echo 'the format was checked'; [ ! -f "$box/unformatted" ]; exit ;; esac
-echo "\$*" >"$box/mvn-arguments"
-echo 'a line of Maven'
-mkdir -p "$home/target/surefire-reports"
-echo 'a line of the class log' >"$home/target/surefire-reports/org.ATest-output.txt"
-echo 'expected 1 but was 2' >"$home/target/test-results/trace.txt"
-cat "$box/results" >>"$home/target/test-results/results.tsv"
-[ -s "$box/results" ] || echo '[ERROR] A.java:1: no such symbol'
-! grep -q ^failed "$box/results" && [ ! -f "$box/build-breaks" ]
+echo "\$*" >>"$home/worker-arguments"
+cd "$home/target/test-results"
+mkdir taken 2>/dev/null || exit 0
+echo 'a line of a JVM'
+while [ -f "$home/hold-tests" ]; do sleep 0.05; done
+echo 'a line of the class log' >classes/org.ATest-output.txt
+echo 'expected 1 but was 2' >trace.txt
+cat "$box/results" >>results.tsv
+cat "$box/costs" >costs.tsv
+if [ -f "$home/jvm-ends" ]; then : >taken/org.ATest; else echo ended >taken/org.ATest; fi
 END
+    chmod +x "$box/bin/TestWorker-stub"
 }
 scripts_count_too() {
     has_test_runner
-    "$home/carrel" test --quick
-    grep 'seen: src/test/sh/carrel-script-test.sh' "$home/target/test-results/scripts.log"
-    expect '3 passed, 0 failed' "$home/carrel" test --quick
+    expect '3 passed, 0 failed' "$home/carrel" test --rest
+    grep 'seen: src/test/sh/carrel-script-test.sh' "$home/target/test-results/checks.log"
     echo 'echo "a fault in a script"; exit 1' >"$home/src/test/sh/carrel-script-test.sh"
-    fails "$home/carrel" test --quick
-    expect 'a fault in a script' "$home/carrel" test --quick
-    expect 'tests FAILED' "$home/carrel" test --quick
+    if "$home/carrel" test --rest 2>"$home/output"; then return 1; fi
+    grep 'a fault in a script' "$home/output"
+    grep 'tests FAILED' "$home/output"
+}
+only_ci_checks_unchanged_sources() {
+    has_test_runner
+    git -C "$home" init -q
+    echo target >"$home/.gitignore"
+    git -C "$home" add .
+    git -C "$home" -c user.name=test -c user.email=test@localhost commit -q -m sources
+    touch "$home/src/test/java/BTest.java"
+    "$home/carrel" test
+    grep -x 'the format was checked: src/test/java/BTest.java' "$home/target/test-results/checks.log"
+    "$home/carrel" test --rest
+    grep 'the format was checked: .*ATest.java' "$home/target/test-results/checks.log"
+}
+test_waits_for_another_run() {
+    has_test_runner
+    touch "$home/hold-tests"
+    "$home/carrel" test ATest &
+    await test -s "$home/worker-arguments"
+    "$home/carrel" test BTest 2>"$home/second" &
+    await grep -qs 'waiting for another test run' "$home/second"
+    fails grep BTest "$home/worker-arguments"
+    rm "$home/hold-tests"
+    wait
+    grep '3 passed' "$home/second"
+}
+test_jvm_ends() {
+    has_test_runner
+    touch "$home/jvm-ends"
+    if "$home/carrel" test ATest 2>"$home/output"; then return 1; fi
+    grep 'The JVM ended during this class' "$home/output"
+}
+test_costs() {
+    has_test_runner
+    printf 'org.DearTest\t50.0\t40.0\norg.carrel.e2e.JourneyTest\t200.0\t100.0\n' >>"$box/costs"
+    if "$home/carrel" test 2>"$home/output"; then return 1; fi
+    grep '100 s  *200 s  JourneyTest' "$home/output"
+    equal 'FAILED: DearTest' "$(grep '^FAILED' "$home/output")"
+    equal 2 "$(grep -c ' NODES ' "$home/worker-arguments")"
 }
 test_word() { has_test_runner; expect 'unknown option "--quik"' "$home/carrel" test --quik; fails "$home/carrel" test --quik; }
 test_format() {
@@ -302,7 +361,7 @@ test_format() {
 test_is_quiet() {
     has_test_runner
     case $("$home/carrel" test --quick 2>&1) in *'a line of'*) return 1 ;; esac
-    grep 'a line of Maven' "$home/target/test-results/maven.log"
+    grep 'a line of a JVM' "$home/target/test-results/jvms.log"
 }
 test_failure() {
     has_test_runner
@@ -323,24 +382,21 @@ test_none_ran() {
     : >"$box/results"
     fails "$home/carrel" test --quick
     touch "$box/build-breaks"
-    expect 'A.java:1: no such symbol' "$home/carrel" test --quick
+    expect 'A.java:1: error: no such thing' "$home/carrel" test --quick
 }
 test_scenarios() {
     has_test_runner
     expect 'power-cut' "$home/carrel" test --long
     expect 'no long scenario named "nothing"' "$home/carrel" test --long nothing
     fails "$home/carrel" test --long nothing
-    echo 'missing_packages_of() { :; }' >>"$home/src/test/runner/packages.sh"
     export CARREL_TEST_CACHE="$box/elsewhere"
     "$home/carrel" test --long vanishing-clients
-    grep -F -- '-Dtest=ClientDisconnectTest' "$box/mvn-arguments" | grep -F -- '-Dcarrel.vanish=10000'
+    grep -F ClientDisconnectTest "$home/worker-arguments" | grep -F -- '-Dcarrel.vanish=10000'
     "$home/carrel" test --long vanishing-clients vanish=7
-    grep -- '-Dcarrel.vanish=10000 .*-Dcarrel.vanish=7' "$box/mvn-arguments"
+    grep -- '-Dcarrel.vanish=10000 .*-Dcarrel.vanish=7' "$home/worker-arguments"
 }
 has_series() { # with scenarios that pass, fail until $box/elsewhere/fixed exists, and lack a parameter
     has_test_runner
-    echo 'missing_packages_of() { :; }' >>"$home/src/test/runner/packages.sh"
-    printf '#!/bin/sh\nmkdir -p "%s/target/lib"\n' "$home" >"$box/bin/mvn"
     export CARREL_TEST_CACHE="$HOME"
     cat >"$home/src/test/runner/scenarios.sh" <<'END'
 RECORDERS=recorder SERIAL='good broken' ALONE=needy MERGED=old:good
@@ -526,6 +582,7 @@ it 'a JAVA_HOME that fits comes first' java_home_first
 it 'version 250 is not version 25' no_250
 it 'it builds once' builds_once
 it 'it builds again when a source is newer' builds_when_newer
+it 'it asks Maven for the libraries only when the POM has changed' fetches_when_the_pom_changes
 it 'it builds again when a source was removed' builds_when_gone
 it 'it builds again when a source was edited during the build' edited_meanwhile
 it 'a broken build shows the end of its log, and is tried again' broken_build
@@ -551,6 +608,10 @@ it 'help needs no build' help_unbuilt
 it 'unknown words of test are refused' test_word
 it 'a run of all tests fails when those of scripts do' scripts_count_too
 it 'a test run fails when a source is not formatted' test_format
+it 'the default tier checks the changed sources, and the rest of CI checks all' only_ci_checks_unchanged_sources
+it 'a second test run waits until the first has ended' test_waits_for_another_run
+it 'a class fails if its JVM ends, even with the status 0' test_jvm_ends
+it 'the default tier prints the dearest classes, and fails a unit test class over the budget' test_costs
 it 'a test run keeps its logs in files' test_is_quiet
 it 'a failed test shows its trace, its log and the command that repeats it' test_failure
 it 'skipped tests are named with the reason' test_skips

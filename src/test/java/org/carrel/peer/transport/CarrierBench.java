@@ -60,8 +60,9 @@ import org.carrel.cluster.trust.Role;
 /// What the hop between two nodes costs, by how session connections are carried over it. Both ends run in this one
 /// process, each with one event loop, and its CPU time is counted whole. A program, not a test:
 ///
-///     mvn test-compile dependency:build-classpath -Dmdep.outputFile=target/cp java -cp
-/// target/test-classes:target/classes:$(cat target/cp) org.carrel.peer.transport.CarrierBench h2-jdk pages 1500 200
+///     ./carrel test --compile
+///     java -cp target/test-classes:target/classes:$(cat target/test.classpath) \
+///         org.carrel.peer.transport.CarrierBench h2-jdk pages 1500 200
 ///
 /// BoringSSL wants `netty-tcnative-boringssl-static` 2.0.84 on the class path as well.
 ///
