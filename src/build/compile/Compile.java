@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
@@ -24,6 +25,12 @@ final class Compile {
     /// New classes wait here until the sources that depend on them are marked as outdated. An interrupted or failed run
     /// therefore never forgets a dependent.
     private static final Path STAGE = Path.of("target/compiling");
+
+    /// javac uses one core, so a first build is split. Each part repeats some of the others' work.
+    private static final int MAX_COMPILERS = 4;
+
+    private static final long COMPILER_HEAP_BYTES = 512L << 20;
+    private static final int MIN_PARALLEL_SOURCES = 500;
 
     private final SourceSet program = new SourceSet(Path.of("src/main/java"), Path.of("target/classes"));
     private final SourceSet tests = new SourceSet(Path.of("src/test/java"), Path.of("target/test-classes"));
@@ -63,13 +70,28 @@ final class Compile {
         System.out.println("compiling " + sources.size() + " of the files in " + set.sources());
         Resources.deleteTree(STAGE);
         Files.createDirectories(STAGE);
-        List<String> arguments = new ArrayList<>(OPTIONS);
-        arguments.addAll(List.of("-d", STAGE.toString(), "-cp", set.output() + ":" + libraries));
-        // Without a source path, javac would look for sources among the libraries.
-        arguments.addAll(List.of("-sourcepath", STAGE.toString()));
-        sources.forEach(source -> arguments.add(set.sources().resolve(source).toString()));
-        if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)) != 0)
-            System.exit(1);
+        int parts = set.isEmpty() && sources.size() >= MIN_PARALLEL_SOURCES ? affordableCompilers() : 1;
+        // Each part reads the declarations of the others from their sources. A single part uses only classes, and an
+        // empty source path keeps javac from looking for sources among the libraries.
+        Path sourcePath = parts > 1 ? set.sources() : STAGE;
+        List<String> options = new ArrayList<>(OPTIONS);
+        options.addAll(List.of("-d", STAGE.toString(), "-cp", set.output() + ":" + libraries));
+        options.addAll(List.of("-sourcepath", sourcePath.toString(), "-implicit:none"));
+        long failures = sources.stream()
+                .map(source -> set.sources().resolve(source).toString())
+                .gather(Gatherers.windowFixed(Math.ceilDiv(sources.size(), parts)))
+                .map(part -> Stream.concat(options.stream(), part.stream()).toArray(String[]::new))
+                .gather(Gatherers.mapConcurrent(
+                        parts, arguments -> ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)))
+                .filter(status -> status != 0)
+                .count();
+        if (failures > 0) System.exit(1);
+    }
+
+    private static int affordableCompilers() {
+        Runtime machine = Runtime.getRuntime();
+        long fitting = Math.min(machine.availableProcessors(), machine.maxMemory() / COMPILER_HEAP_BYTES);
+        return Math.clamp(fitting, 1, MAX_COMPILERS);
     }
 
     private static Set<String> changedSignatures(SourceSet set, List<Path> sources, ClassFiles staged)

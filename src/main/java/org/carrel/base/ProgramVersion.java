@@ -27,7 +27,7 @@ public record ProgramVersion(String number, @Nullable String commit) {
                 : new ProgramVersion(text.substring(0, open), text.substring(open + 2, text.length() - 1));
     }
 
-    /// Reads the version from `carrel-version.properties`, which Maven writes (see `pom.xml`). A build with another
+    /// Reads the version from `carrel-version.properties`, which `./carrel build` and Maven write. A build with another
     /// tool lacks this resource.
     private static ProgramVersion load() {
         Properties build = new Properties();

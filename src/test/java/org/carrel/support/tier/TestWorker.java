@@ -45,6 +45,8 @@ public final class TestWorker {
     /// Always exits, because tests can leave threads behind. The results of the tests do not affect the status.
     public static void main(String[] arguments) {
         PrintStream errors = System.err;
+        // An interrupted test does not stop its nodes, which are made to outlive their parent.
+        Runtime.getRuntime().addShutdownHook(new Thread(TestWorker::stopChildren));
         try (LauncherSession session = LauncherFactory.openSession()) {
             new TestWorker(session.getLauncher(), arguments[1], TestSelection.parse(arguments[2]))
                     .run(Lane.valueOf(arguments[0]));
@@ -56,6 +58,10 @@ public final class TestWorker {
             System.exit(1);
         }
         System.exit(0);
+    }
+
+    private static void stopChildren() {
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroy);
     }
 
     private void run(Lane lane) throws IOException, TestSelection.NoMatchException {
