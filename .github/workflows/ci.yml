@@ -44,7 +44,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
-          key: maven-${{ hashFiles('pom.xml') }}
+          key: maven-${{ hashFiles('pom.xml', 'src/build/check/pom.xml') }}
           restore-keys: maven-
       - run: .ci/run
       - name: Keep the logs
