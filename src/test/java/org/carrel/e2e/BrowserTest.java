@@ -23,7 +23,6 @@ import org.carrel.support.Await;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,7 +58,6 @@ class BrowserTest {
     }
 
     @Test
-    @DefaultTier
     void old_faithful_from_sign_in_to_sign_out() {
         try (BrowserContext context = console.watch(demo.newVisitor())) {
             Page page = context.newPage();

@@ -17,7 +17,6 @@ import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("browser")
 @Needs({Thing.ROOT, Thing.CHROMIUM})
-@DefaultTier
 class DeadMachineTest {
     private static final Pattern SECOND = Pattern.compile("n2 at http://localhost:\\d+/, process (\\d+)");
     private static final double TIMEOUT_MILLIS = 60_000;

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
 ///
 /// Use `-Dcarrel.rounds=20` for the long run. CI uses a short run.
 @Tag("slow")
-@DefaultTier
 class HotRestartTest {
     private static final int ROUNDS = Integer.getInteger("carrel.rounds", 2);
     private static final int CLIENTS = 6;

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Test;
 /// kernel's WebSocket.
 @Tag("real")
 @Needs(Thing.JUPYTER)
-@DefaultTier
 class JupyterTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

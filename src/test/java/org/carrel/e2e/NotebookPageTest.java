@@ -74,7 +74,8 @@ class NotebookPageTest {
         return lines.append("\\s*$").toString();
     }
 
-    private static String notebook(String cell) {
+    /// Returns a request body that creates a notebook with one R cell.
+    static String notebook(String cell) {
         return "{\"type\":\"notebook\",\"format\":\"json\",\"content\":{\"nbformat\":4,\"nbformat_minor\":4,\"metadata\":"
                 + "{\"kernelspec\":{\"name\":\"ir\",\"display_name\":\"R\",\"language\":\"R\"}},\"cells\":[{\"cell_type\":"
                 + "\"code\",\"execution_count\":null,\"metadata\":{},\"outputs\":[],\"source\":\"" + cell + "\"}]}}";

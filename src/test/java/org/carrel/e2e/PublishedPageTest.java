@@ -21,7 +21,6 @@ import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Tables;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("slow")
 @Needs({Needs.Thing.R, Needs.Thing.CHROMIUM})
-@DefaultTier
 class PublishedPageTest {
     /// A file path that is too long for a standard tar header.
     private static final String DATA = "Umsätze " + "x".repeat(60) + "/" + "y".repeat(60) + ".txt";

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 @Needs(Thing.CHROMIUM)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@DefaultTier
 class RStudioPageTest {
     private static final double TIMEOUT_MILLIS = 60_000;
     private static final int LINES = 200;

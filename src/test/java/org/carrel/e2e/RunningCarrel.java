@@ -217,6 +217,14 @@ public final class RunningCarrel implements AutoCloseable {
         process.onExit().join();
     }
 
+    /// Simulates a power failure by killing Carrel together with its starter and the sessions that it has started.
+    void killWithSessions() {
+        List<ProcessHandle> all =
+                Stream.concat(Stream.of(process), process.descendants()).toList();
+        all.forEach(ProcessHandle::destroyForcibly);
+        all.forEach(each -> each.onExit().join());
+    }
+
     /// Replaces the process by running `carrel upgrade`.
     /// @return the command's output, whose last line contains the PID of the new process
     public String upgrade() throws Exception {

@@ -13,7 +13,6 @@ import org.carrel.compatibility.TableFacts;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.TestRequest;
-import org.carrel.support.tier.DefaultTier;
 import org.carrel.support.tier.LongScenario;
 import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,6 @@ class ServerInterfacesTest {
     private static final String TABLES = "local-tables.txt";
 
     @Test
-    @DefaultTier
     void released_metrics_tables_and_paths_of_compatibility_apis_still_exist() throws Exception {
         try (ServerWithEveryFeature server = ServerWithEveryFeature.start(List.of())) {
             RecordedRelease.assertCompatible(
@@ -54,7 +52,6 @@ class ServerInterfacesTest {
 
     /// The tests of access rules and of the OpenAPI document see only the routes that the fixture lists.
     @Test
-    @DefaultTier
     void the_api_fixture_has_the_same_operations_as_a_real_server() throws Exception {
         try (ServerWithEveryFeature server = ServerWithEveryFeature.start(List.of())) {
             JsonNode real = server.carrel()

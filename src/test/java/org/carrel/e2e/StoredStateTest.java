@@ -12,7 +12,6 @@ import org.carrel.compatibility.RecordedRelease;
 import org.carrel.e2e.StoredState.Check;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +32,6 @@ class StoredStateTest {
     private static final List<String> NOT_RESTORED = List.of("an earlier version of a file");
 
     @Test
-    @DefaultTier
     void the_state_directory_of_the_latest_release_still_opens() throws Exception {
         unpackAndVerify(LATEST);
     }

@@ -20,7 +20,6 @@ import org.carrel.domain.app.FrontRules;
 import org.carrel.session.kind.RawRserveClient;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,7 +66,6 @@ class FrontTest {
     }
 
     @Test
-    @DefaultTier
     void one_rserve_serves_400_concurrent_clients_without_rejecting_any() throws Exception {
         FrontRules defaults = RserveFrontFixture.rules();
         FrontRules wide = new FrontRules(
