@@ -12,6 +12,8 @@ import java.lang.constant.ClassDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +26,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// Enforces the architecture rules on the compiled classes, so that the code stays consistent with the diagram in
@@ -99,8 +103,31 @@ class ArchitectureTest {
             "java/util/UUID.randomUUID",
             "java/lang/Math.random");
 
+    private static final Pattern TYPE_IN_DESCRIPTOR = Pattern.compile("L([A-Za-z0-9_/$]+);?");
+    private static final Map<String, Pattern> PATTERNS = new HashMap<>();
+
+    /// The compiled classes, each with the types that it uses.
+    private static final Map<ClassModel, Set<String>> CLASSES = new LinkedHashMap<>();
+
+    @BeforeAll
+    static void parseClasses() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("target/classes/org/carrel"))) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".class")).toList()) {
+                ClassModel model = ClassFile.of().parse(file);
+                CLASSES.put(model, usedTypes(model));
+            }
+        }
+        assertThat(CLASSES.size()).as("compiled classes").isGreaterThan(30);
+    }
+
+    @AfterAll
+    static void releaseClasses() {
+        CLASSES.clear();
+    }
+
     @Test
-    void top_level_packages_depend_on_each_other_in_one_direction() throws IOException {
+    void top_level_packages_depend_on_each_other_in_one_direction() {
         assertThat(findCycles(topLevelDependencies())).isEmpty();
     }
 
@@ -118,58 +145,58 @@ class ArchitectureTest {
     }
 
     @Test
-    void each_core_component_uses_only_its_allowed_dependencies() throws IOException {
-        assertNoDependency((from, to) -> !from.matches("(server|feature|tools|main)/.*")
+    void each_core_component_uses_only_its_allowed_dependencies() {
+        assertNoDependency((from, to) -> !matches(from, "(server|feature|tools|main)/.*")
                 && !CORE.getOrDefault(componentOf(from), List.of()).contains(componentOf(to)));
     }
 
     @Test
-    void only_the_list_of_features_imports_a_feature() throws IOException {
+    void only_the_list_of_features_imports_a_feature() {
         assertNoDependency((from, to) ->
                 to.startsWith("feature/") && !from.startsWith("feature/") && !from.equals("main/Features"));
     }
 
     @Test
-    void features_meet_only_through_their_api_packages() throws IOException {
-        assertNoDependency((from, to) -> areSiblings(FEATURE, from, to) && !to.matches("feature/[a-z]+/api/.*"));
+    void features_meet_only_through_their_api_packages() {
+        assertNoDependency((from, to) -> areSiblings(FEATURE, from, to) && !matches(to, "feature/[a-z]+/api/.*"));
     }
 
     /// The scenario `feature-removal` builds Carrel without each of these.
     @Test
-    void no_feature_needs_a_removable_feature() throws IOException {
+    void no_feature_needs_a_removable_feature() {
         assertNoDependency((from, to) -> areSiblings(FEATURE, from, to)
-                && to.matches("feature/(branches|courses|environments|folders|notices|pools)/.*"));
+                && matches(to, "feature/(branches|courses|environments|folders|notices|pools)/.*"));
     }
 
     @Test
-    void folders_do_not_need_publishing() throws IOException {
+    void folders_do_not_need_publishing() {
         assertNoDependency((from, to) -> from.startsWith("feature/folders/") && to.startsWith("feature/publishing/"));
     }
 
     @Test
-    void compatibility_apis_do_not_depend_on_each_other() throws IOException {
+    void compatibility_apis_do_not_depend_on_each_other() {
         assertNoDependency((from, to) -> areSiblings(COMPATIBILITY_API, from, to));
     }
 
     @Test
-    void only_the_entry_point_imports_tools() throws IOException {
-        assertNoDependency((from, to) -> to.matches("(tools|main)/.*") && !from.matches("(tools|main)/.*"));
+    void only_the_entry_point_imports_tools() {
+        assertNoDependency((from, to) -> matches(to, "(tools|main)/.*") && !matches(from, "(tools|main)/.*"));
     }
 
     @Test
-    void simulators_use_only_pure_code() throws IOException {
+    void simulators_use_only_pure_code() {
         assertNoDependency((from, to) -> from.contains("/simulator/")
                 && !from.contains("Command")
-                && !to.matches("(domain|base/simulation|.*/(model|api|simulator))/.*"));
+                && !matches(to, "(domain|base/simulation|.*/(model|api|simulator))/.*"));
     }
 
     @Test
-    void the_domain_and_the_models_of_features_use_no_clocks_threads_files_or_sockets() throws IOException {
+    void the_domain_and_the_models_of_features_use_no_clocks_threads_files_or_sockets() {
         List<String> found = new ArrayList<>();
-        for (ClassModel model : classes()) {
+        for (ClassModel model : CLASSES.keySet()) {
             String name = model.thisClass().asInternalName();
             if (!topLevelPackageOf(name).equals("domain") && !name.contains("/model/")) continue;
-            for (String used : usedTypes(model))
+            for (String used : CLASSES.get(model))
                 for (String forbidden : FORBIDDEN_IN_DOMAIN)
                     if (used.startsWith(forbidden)) found.add(name + " uses " + used);
             model.constantPool().forEach(entry -> {
@@ -184,18 +211,18 @@ class ArchitectureTest {
     }
 
     @Test
-    void models_use_only_pure_code() throws IOException {
+    void models_use_only_pure_code() {
         assertNoDependency(
-                (from, to) -> from.contains("/model/") && !to.matches("(domain|feature/[a-z]+/(model|api))/.*"));
+                (from, to) -> from.contains("/model/") && !matches(to, "(domain|feature/[a-z]+/(model|api))/.*"));
     }
 
     @Test
-    void packages_have_no_dependency_cycles() throws IOException {
+    void packages_have_no_dependency_cycles() {
         Map<String, Set<String>> uses = new TreeMap<>();
-        for (ClassModel model : classes()) {
+        for (ClassModel model : CLASSES.keySet()) {
             String own = packageOf(model.thisClass().asInternalName());
             Set<String> used = uses.computeIfAbsent(own, name -> new TreeSet<>());
-            for (String type : usedTypes(model))
+            for (String type : CLASSES.get(model))
                 if (type.startsWith("org/carrel/") && !packageOf(type).equals(own)) used.add(packageOf(type));
         }
         assertThat(findCycles(uses)).isEmpty();
@@ -203,13 +230,13 @@ class ArchitectureTest {
 
     /// Without cycles, a reader can follow a request through the gateway in one direction, file by file.
     @Test
-    void gateway_classes_have_no_dependency_cycles() throws IOException {
+    void gateway_classes_have_no_dependency_cycles() {
         Map<String, Set<String>> uses = new TreeMap<>();
-        for (ClassModel model : classes()) {
+        for (ClassModel model : CLASSES.keySet()) {
             String own = topLevelClassOf(model.thisClass().asInternalName());
             if (!topLevelPackageOf(own).equals("gateway")) continue;
             Set<String> used = uses.computeIfAbsent(own, name -> new TreeSet<>());
-            for (String type : usedTypes(model))
+            for (String type : CLASSES.get(model))
                 if (topLevelPackageOf(type).equals("gateway")
                         && !topLevelClassOf(type).equals(own)) used.add(topLevelClassOf(type));
         }
@@ -219,7 +246,7 @@ class ArchitectureTest {
     /// Work that repeats in the background must be a `Loop` (ADR 104). The rule omits two programs that are no nodes:
     /// the built-in app, and the helper in a pod or job, which cannot use `base`.
     @Test
-    void only_the_listed_methods_repeat_background_work_without_a_loop() throws IOException {
+    void only_the_listed_methods_repeat_background_work_without_a_loop() {
         List<String> exceptions = """
             Loop.run: is the loop itself
             GatewayWorker.startTicking Fronts.startEventLoops: must run on Netty's threads, and use LoopGuard
@@ -231,7 +258,7 @@ class ArchitectureTest {
             SessionShutdown.forget EngineCleaner.remove TransferQueue.run: end with one removal or transfer
             RetiredGateway.run: drains a gateway until a deadline, after which the gateway closes
             """.lines().toList();
-        List<ClassModel> checked = classes().stream()
+        List<ClassModel> checked = CLASSES.keySet().stream()
                 .filter(type -> !type.thisClass().asInternalName().matches(".*/(tools/hello|launch/inside)/.*"))
                 .toList();
         assertThat(exceptions).allMatch(line -> line.matches("[^:]+: .{10,}"), "has a reason");
@@ -242,7 +269,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void only_one_class_starts_other_programs() throws IOException {
+    void only_one_class_starts_other_programs() {
         Map<String, String> reasons = Map.of(
                 "ChildProgram", "is the one way to start a program (ADR 103)",
                 "ChildApp", "starts the app in a pod or job, with only the JDK",
@@ -251,7 +278,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void only_the_listed_classes_start_a_program_without_a_deadline() throws IOException {
+    void only_the_listed_classes_start_a_program_without_a_deadline() {
         Map<String, String> reasons = Map.of(
                 "ChildProgram", "adds the deadline",
                 "Spawn", "starts sessions, which outlive Carrel",
@@ -268,22 +295,22 @@ class ArchitectureTest {
 
     /// Returns the simple names of the top-level classes that call a method.
     /// @param method a pattern for names such as `java/lang/Runtime.exec`
-    private static Set<String> callersOf(String method) throws IOException {
-        Predicate<String> matches = Pattern.compile(method).asMatchPredicate();
+    private static Set<String> callersOf(String method) {
+        Predicate<String> isMethod = Pattern.compile(method).asMatchPredicate();
         Set<String> callers = new TreeSet<>();
-        for (ClassModel model : classes())
+        for (ClassModel model : CLASSES.keySet())
             for (var entry : model.constantPool())
                 if (entry instanceof MethodRefEntry call
-                        && matches.test(call.owner().asInternalName() + "."
+                        && isMethod.test(call.owner().asInternalName() + "."
                                 + call.name().stringValue()))
                     callers.add(topLevelClassOf(model.thisClass().asSymbol().displayName()));
         return callers;
     }
 
     @Test
-    void class_names_are_unique() throws IOException {
+    void class_names_are_unique() {
         Map<String, List<String>> byName = new TreeMap<>();
-        for (ClassModel model : classes()) {
+        for (ClassModel model : CLASSES.keySet()) {
             String type = model.thisClass().asInternalName();
             String name = type.substring(type.lastIndexOf('/') + 1);
             if (!name.contains("$") && !name.equals("package-info"))
@@ -293,21 +320,21 @@ class ArchitectureTest {
     }
 
     @Test
-    void no_class_uses_java_serialization() throws IOException {
+    void no_class_uses_java_serialization() {
         List<String> found = new ArrayList<>();
-        for (ClassModel model : classes())
-            for (String used : usedTypes(model))
+        for (ClassModel model : CLASSES.keySet())
+            for (String used : CLASSES.get(model))
                 if (used.equals("java/io/ObjectInputStream") || used.equals("java/io/ObjectOutputStream"))
                     found.add(model.thisClass().asInternalName());
         assertThat(found).isEmpty();
     }
 
-    private static Map<String, Set<String>> topLevelDependencies() throws IOException {
+    private static Map<String, Set<String>> topLevelDependencies() {
         Map<String, Set<String>> uses = new TreeMap<>();
-        for (ClassModel model : classes()) {
+        for (ClassModel model : CLASSES.keySet()) {
             String own = topLevelPackageOf(model.thisClass().asInternalName());
             Set<String> used = uses.computeIfAbsent(own, _ -> new TreeSet<>());
-            usedTypes(model).forEach(type -> used.add(topLevelPackageOf(type)));
+            CLASSES.get(model).forEach(type -> used.add(topLevelPackageOf(type)));
             used.removeAll(List.of(own, ""));
         }
         return uses;
@@ -344,22 +371,12 @@ class ArchitectureTest {
 
     /// Returns the name of the top-level class that is or contains the given class.
     private static String topLevelClassOf(String internalName) {
-        return internalName.replaceFirst("\\$.*", "");
+        int nested = internalName.indexOf('$');
+        return nested < 0 ? internalName : internalName.substring(0, nested);
     }
 
     private static String packageOf(String internalName) {
         return internalName.substring(0, internalName.lastIndexOf('/'));
-    }
-
-    private static List<ClassModel> classes() throws IOException {
-        List<ClassModel> models = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(Path.of("target/classes/org/carrel"))) {
-            for (Path file :
-                    files.filter(path -> path.toString().endsWith(".class")).toList())
-                models.add(ClassFile.of().parse(file));
-        }
-        assertThat(models).as("compiled classes").hasSizeGreaterThan(30);
-        return models;
     }
 
     private static String topLevelPackageOf(String internalName) {
@@ -368,15 +385,20 @@ class ArchitectureTest {
     }
 
     /// @param isForbidden receives two class names, such as `session/agent/Agent` and `launch/Launcher`
-    private static void assertNoDependency(BiPredicate<String, String> isForbidden) throws IOException {
+    private static void assertNoDependency(BiPredicate<String, String> isForbidden) {
         List<String> found = new ArrayList<>();
-        for (ClassModel model : classes()) {
+        for (ClassModel model : CLASSES.keySet()) {
             String from = model.thisClass().asInternalName().substring(ROOT.length());
-            for (String to : usedTypes(model))
+            for (String to : CLASSES.get(model))
                 if (to.startsWith(ROOT) && isForbidden.test(from, to.substring(ROOT.length())))
                     found.add(from + " uses " + to);
         }
         assertThat(found).isEmpty();
+    }
+
+    /// Compiles each pattern once, because a rule is applied to every dependency of every class.
+    private static boolean matches(String name, String pattern) {
+        return PATTERNS.computeIfAbsent(pattern, Pattern::compile).matcher(name).matches();
     }
 
     private static String componentOf(String name) {
@@ -394,10 +416,10 @@ class ArchitectureTest {
         Set<String> types = new TreeSet<>();
         model.constantPool().forEach(entry -> {
             if (entry instanceof ClassEntry type) types.add(elementOf(type));
-            if (entry instanceof Utf8Entry text) {
-                Matcher inDescriptor = Pattern.compile("L([A-Za-z0-9_/$]+);?").matcher(text.stringValue());
-                if (text.stringValue().startsWith("(") || text.stringValue().startsWith("L"))
-                    while (inDescriptor.find()) types.add(inDescriptor.group(1));
+            if (entry instanceof Utf8Entry text
+                    && (text.stringValue().startsWith("(") || text.stringValue().startsWith("L"))) {
+                Matcher inDescriptor = TYPE_IN_DESCRIPTOR.matcher(text.stringValue());
+                while (inDescriptor.find()) types.add(inDescriptor.group(1));
             }
         });
         return types;

@@ -41,6 +41,8 @@ final class HandwrittenLoops {
     private final Map<String, MethodModel> methods = new HashMap<>();
 
     private final Set<String> taskBodies = new HashSet<>();
+    /// Remembers for each called method whether it matches `SCHEDULES`, because that search is slow.
+    private final Map<String, Boolean> isScheduling = new HashMap<>();
 
     private HandwrittenLoops(List<ClassModel> classes) {
         for (ClassModel type : classes)
@@ -94,7 +96,7 @@ final class HandwrittenLoops {
     private boolean repeats(String method) {
         List<CodeElement> code = codeOf(method);
         for (int i = 0; i < code.size(); i++)
-            if (calls(code.subList(i, i + 1)).anyMatch(SCHEDULES.asPredicate()) && !passesEmptyTask(code, i))
+            if (code.get(i) instanceof InvokeInstruction call && schedules(call) && !passesEmptyTask(code, i))
                 return true;
         if (servesOneConnection(method)) return false;
         // By convention, an `await` method waits for one condition and does no work.
@@ -108,6 +110,11 @@ final class HandwrittenLoops {
                 if (body.stream().anyMatch(this::waits) && !body.getFirst().contains("Iterator.hasNext")) return true;
             }
         return false;
+    }
+
+    private boolean schedules(InvokeInstruction call) {
+        return isScheduling.computeIfAbsent(
+                keyOf(call), key -> SCHEDULES.matcher(key).find());
     }
 
     /// Recognizes only the arguments `() -> {}, 1, 1, UNIT`, which take one instruction each.
@@ -144,6 +151,10 @@ final class HandwrittenLoops {
         return code.stream()
                 .filter(InvokeInstruction.class::isInstance)
                 .map(InvokeInstruction.class::cast)
-                .map(call -> call.owner().asInternalName() + "." + call.name() + call.type());
+                .map(HandwrittenLoops::keyOf);
+    }
+
+    private static String keyOf(InvokeInstruction call) {
+        return call.owner().asInternalName() + "." + call.name() + call.type();
     }
 }

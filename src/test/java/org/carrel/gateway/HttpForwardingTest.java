@@ -32,6 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that the gateway forwards requests and responses without delaying, losing or duplicating anything.
 class HttpForwardingTest {
+    /// The size of a body that exceeds the 24 MiB that the tests allow for all buffers on its way.
+    private static final int LARGE_MIB = 32;
+
     static String post(GatewayFixture stage, String lines, String body) {
         return "POST /p HTTP/1.1\r\nHost: " + stage.origin(ADA_SESSION) + "\r\nCookie: carrel_user=ada\r\n" + lines
                 + "\r\n" + body;
@@ -273,12 +276,12 @@ class HttpForwardingTest {
 
     @Test
     void a_large_response_waits_for_a_slow_reader_and_is_not_held_in_memory() throws Exception {
-        long size = 64L << 20;
+        long size = (long) LARGE_MIB << 20;
         AtomicInteger sentMiB = new AtomicInteger();
         Backend.Script large = (request, in, out) -> {
             out.write(("HTTP/1.1 200 OK\r\nContent-Length: " + size + "\r\n\r\n").getBytes(ISO_8859_1));
             byte[] block = new byte[1 << 20];
-            for (int i = 0; i < 64; i++) {
+            for (int i = 0; i < LARGE_MIB; i++) {
                 out.write(block);
                 sentMiB.incrementAndGet();
             }
@@ -314,7 +317,7 @@ class HttpForwardingTest {
 
     @Test
     void a_large_upload_waits_for_a_slow_workload() throws Exception {
-        long size = 64L << 20;
+        long size = (long) LARGE_MIB << 20;
         CountDownLatch go = new CountDownLatch(1);
         Backend.Script slow = (request, in, out) -> {
             go.await(20, TimeUnit.SECONDS);
@@ -343,7 +346,7 @@ class HttpForwardingTest {
     private static void upload(RawClient client, AtomicInteger sentMiB) {
         try {
             byte[] block = new byte[1 << 20];
-            for (int i = 0; i < 64; i++) {
+            for (int i = 0; i < LARGE_MIB; i++) {
                 client.send(block);
                 sentMiB.incrementAndGet();
             }

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.Change;
@@ -46,12 +49,34 @@ public final class Stores {
             for (ReplicatedStore to : stores) if (from != to) send(from, true, to, true);
     }
 
+    /// Replicates between gateways like [Stores#exchange], but sends each change only once, as real nodes do. Use it in
+    /// a fixture that replicates after every step.
+    public static final class Followers {
+        /// For each sender and receiver, how far the receiver has read.
+        private final Map<List<ReplicatedStore>, Cursor> cursors = new ConcurrentHashMap<>();
+
+        public void exchange(ReplicatedStore... stores) {
+            for (ReplicatedStore from : stores)
+                for (ReplicatedStore to : stores) {
+                    if (from == to) continue;
+                    List<ReplicatedStore> pair = List.of(from, to);
+                    cursors.put(pair, sendAfter(cursors.getOrDefault(pair, Cursor.START), from, true, to, true));
+                }
+        }
+    }
+
     public static void send(ReplicatedStore from, boolean fromGateway, ReplicatedStore to, boolean toGateway) {
+        sendAfter(Cursor.START, from, fromGateway, to, toGateway);
+    }
+
+    /// Sends the changes after the cursor, and returns the cursor for the next call.
+    private static Cursor sendAfter(
+            Cursor start, ReplicatedStore from, boolean fromGateway, ReplicatedStore to, boolean toGateway) {
         try {
-            Batch<Change> batch = from.changesFor(FOLLOWER, toGateway, Cursor.START, Duration.ZERO);
-            for (Cursor sent = Cursor.START;
-                    !batch.next().equals(sent);
-                    batch = from.changesFor(FOLLOWER, toGateway, sent, Duration.ZERO)) {
+            Cursor sent = start;
+            while (true) {
+                Batch<Change> batch = from.changesFor(FOLLOWER, toGateway, sent, Duration.ZERO);
+                if (batch.next().equals(sent)) return sent;
                 to.receive(batch.changes(), fromGateway);
                 sent = batch.next();
             }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /// The list is empty until [#attachTo] is called. Call that method before this node accepts peer connections.
 public final class RevokedNodeList {
     /// The maximum number of listed nodes, including those that were admitted again.
-    static final int MAX_NODES = 1_000;
+    private static final int MAX_NODES = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(RevokedNodeList.class);
     private static final int MAX_NAME_LENGTH = 63;
@@ -63,8 +63,12 @@ public final class RevokedNodeList {
     /// Loads the list from the store, and follows its changes.
     /// @throws IOException if the file is damaged; the message says what to do
     public ReplicatedMap<NodeRevocations> attachTo(ReplicatedStore store) throws IOException {
+        return attachTo(store, MAX_NODES);
+    }
+
+    ReplicatedMap<NodeRevocations> attachTo(ReplicatedStore store, int maxNodes) throws IOException {
         ReplicatedMap<NodeRevocations> map =
-                store.map(RecordType.of("revoked-nodes", NodeRevocations.class, NodeRevocations::merged, MAX_NODES)
+                store.map(RecordType.of("revoked-nodes", NodeRevocations.class, NodeRevocations::merged, maxNodes)
                         .writtenBy(NodeGroup.ALL_NODES)
                         .readBy(NodeGroup.ALL_NODES)
                         .validIf(this::isSigned)

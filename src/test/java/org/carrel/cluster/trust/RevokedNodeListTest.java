@@ -37,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests the list of revoked nodes, which nodes may change it, and the effect of a revocation on open connections.
 class RevokedNodeListTest {
     private static final NodeId BAD = new NodeId("00000000000000ba");
+    /// A small limit, because each entry takes a signature.
+    private static final int MAX_NODES = 10;
 
     @TempDir
     private Path temp;
@@ -67,7 +69,7 @@ class RevokedNodeListTest {
         opened.add(trust);
         ReplicatedStore store = Stores.on(disk(name), clock);
         stores.put(trust.revokedNodes(), store);
-        records.put(trust.revokedNodes(), trust.revokedNodes().attachTo(store));
+        records.put(trust.revokedNodes(), trust.revokedNodes().attachTo(store, MAX_NODES));
         return trust;
     }
 
@@ -209,11 +211,10 @@ class RevokedNodeListTest {
     @Test
     void the_list_is_bounded_and_no_revocation_expires() throws Exception {
         RevokedNodeList list = list("one");
-        for (int i = 0; i < RevokedNodeList.MAX_NODES; i++)
-            list.setRevoked(new NodeId("%016x".formatted(1_000 + i)), "n" + i, true);
+        for (int i = 0; i < MAX_NODES; i++) list.setRevoked(new NodeId("%016x".formatted(1_000 + i)), "n" + i, true);
         clock.advance(Duration.ofDays(1000));
         assertThatThrownBy(() -> list.setRevoked(BAD, "n3", true)).isInstanceOf(IllegalStateException.class);
-        assertThat(list.decisions()).hasSize(RevokedNodeList.MAX_NODES).allMatch(RevocationDecision::out);
+        assertThat(list.decisions()).hasSize(MAX_NODES).allMatch(RevocationDecision::out);
     }
 
     @Test

@@ -44,6 +44,7 @@ public final class ScheduleFixture {
     final FakePublishing publishing = new FakePublishing("rmd-static");
     /// In the order in which they take turns.
     final List<Machine> machines;
+    private final Stores.Followers followers = new Stores.Followers();
     /// The ID of each job that was started, on any node.
     final List<String> executions = new ArrayList<>();
     /// The parameters of each job that was started, as JSON.
@@ -91,7 +92,7 @@ public final class ScheduleFixture {
     }
 
     void replicate() {
-        Stores.exchange(machines.stream()
+        followers.exchange(machines.stream()
                 .filter(it -> it.isUp && !it.isCutOff && it.replicates)
                 .map(it -> it.store)
                 .toArray(ReplicatedStore[]::new));

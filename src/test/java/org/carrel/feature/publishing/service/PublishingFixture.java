@@ -78,6 +78,7 @@ final class PublishingFixture implements AutoCloseable {
 
     final TestClock clock = new TestClock();
     final List<Machine> machines = new CopyOnWriteArrayList<>();
+    private final Stores.Followers followers = new Stores.Followers();
     final List<Audit.Entry> audit = new CopyOnWriteArrayList<>();
     final FakeAgent configuredApps = new FakeAgent(10);
     final ChangingAccounts accounts = new ChangingAccounts();
@@ -122,7 +123,7 @@ final class PublishingFixture implements AutoCloseable {
     /// Replicates the stores of all nodes that are not partitioned. This also happens before and after every
     /// request.
     void replicate() {
-        Stores.exchange(machines.stream()
+        followers.exchange(machines.stream()
                 .filter(it -> !it.isPartitioned)
                 .map(it -> it.store)
                 .toArray(ReplicatedStore[]::new));
