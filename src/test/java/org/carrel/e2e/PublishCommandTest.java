@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the commands `carrel publish` and `carrel published` against a running Carrel process.
+@Tag("slow")
 class PublishCommandTest {
     private static RunningCarrel carrel;
 
@@ -215,7 +216,6 @@ class PublishCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void a_rejected_upload_fails_with_the_reason_from_the_server() throws Exception {
         String directory = page("refused", "");
         byte[] noise = new byte[32 << 20];

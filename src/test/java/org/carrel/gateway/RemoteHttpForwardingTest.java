@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the tests of [HttpForwardingTest] with the sessions on another node, which must make no difference.
+@Tag("slow")
 class RemoteHttpForwardingTest extends HttpForwardingTest {
     @BeforeAll
     static void useRemoteSessions() {
@@ -28,7 +29,6 @@ class RemoteHttpForwardingTest extends HttpForwardingTest {
 
     /// This happens when a node has just started on a busy machine, or pauses for a few seconds.
     @Test
-    @Tag("slow")
     void retries_a_node_that_is_slow_to_connect_and_delivers_the_request_once() throws IOException {
         AtomicBoolean first = new AtomicBoolean(true);
         CountDownLatch askedAgain = new CountDownLatch(1);

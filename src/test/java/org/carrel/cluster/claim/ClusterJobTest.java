@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.base.simulation.SimulationReport;
 import org.carrel.domain.machine.NodeName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ class ClusterJobTest {
             Stream.of("n1", "n2", "n3", "n4").map(NodeName::new).toList();
 
     @Test
+    @Tag("slow")
     void the_guarantees_hold_under_partitions_restarts_and_wrong_clocks() {
         SimulationReport report = SimulationReport.ofSeeds(
                 1, Long.getLong("carrel.sim.claims", 2000), seed -> SimulationReport.of(ClaimScenario.of(seed)));

@@ -17,6 +17,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.JoinKnowledge.ProbeStatus;
 import org.carrel.domain.membership.JoinKnowledge.ReceivedClaim;
 import org.carrel.domain.membership.JoinPlan.Move;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Discovery is delayed at random, and may work in only one direction.
 ///
 /// A failure message includes the random seed.
+@Tag("slow")
 class ColdStartModelTest {
     private static final int SEEDS = Integer.getInteger("carrel.rounds", 60);
     private static final int STEP_MILLIS = 250;

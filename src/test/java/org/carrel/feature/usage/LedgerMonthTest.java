@@ -26,11 +26,13 @@ import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.Postgres;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares the ledger with the launchers' own records and with the cloud bill, over simulated months with restarts,
 /// crashes and power failures.
+@Tag("slow")
 class LedgerMonthTest {
     private static final int MONTHS = Integer.getInteger("carrel.months", 1);
     private static final Duration SECOND = Duration.ofSeconds(1);

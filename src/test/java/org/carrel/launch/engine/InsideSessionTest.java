@@ -31,10 +31,12 @@ import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.Signal;
 import org.carrel.launch.Usage;
 import org.carrel.support.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the real `carrel inside session` against a launcher. Each test starts a JVM, so it checks several related
 /// things.
+@Tag("slow")
 class InsideSessionTest extends EngineLauncherFixture {
     @Test
     void carries_streams_independently_and_across_a_hot_restart() throws Exception {

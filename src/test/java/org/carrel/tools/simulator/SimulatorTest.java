@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Simulates whole clusters with injected faults. Use `-Dcarrel.sim.hours=500` to set the number of simulated hours and
 /// `-Dcarrel.sim.first=N` to set the first seed.
+@Tag("slow")
 public class SimulatorTest {
     private static final long FIRST = Long.getLong("carrel.sim.first", 1);
     private static final int HOURS = Integer.getInteger("carrel.sim.hours", 0);
@@ -24,7 +25,6 @@ public class SimulatorTest {
     private final Simulator simulator = new Simulator(Features.ALL.implementing(SimulationProvider.class));
 
     @Test
-    @Tag("slow")
     void the_invariants_hold_in_two_thousand_simulated_clusters() {
         assertThat(simulator.run(FIRST, SEEDS, HOURS, System.out).found()).isEmpty();
     }

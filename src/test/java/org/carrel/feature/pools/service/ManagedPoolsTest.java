@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the workflow of the legacy pool service against a `FakeEc2`.
+@Tag("slow")
 class ManagedPoolsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
@@ -82,7 +83,6 @@ class ManagedPoolsTest {
 
     /// The pool manager is killed in the middle of each step. No machine may be lost or leaked.
     @Test
-    @Tag("slow")
     void a_restarted_manager_recovers_the_state_of_all_machines() throws Exception {
         try (ManagedPoolFixture fixture = ManagedPoolFixture.warm(1, 3)) {
             fixture.step(); // The manager has just requested a machine.
@@ -299,7 +299,6 @@ class ManagedPoolsTest {
     }
 
     @Test
-    @Tag("slow")
     void a_manager_with_a_different_key_terminates_a_machine_only_when_forced() throws Exception {
         try (ManagedPoolFixture fixture = ManagedPoolFixture.warm(1, 2)) {
             ManagedPools one = fixture.pools();
@@ -337,7 +336,6 @@ class ManagedPoolsTest {
     }
 
     @Test
-    @Tag("slow")
     void a_bad_image_causes_launches_to_back_off() throws Exception {
         try (ManagedPoolFixture fixture = ManagedPoolFixture.warm(1, 3)) {
             fixture.ec2.bootBehavior(BootBehavior.DIES_WHEN_READY);

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 
 /// Simulates pools with two concurrent managers on an unreliable cloud provider. Use `-Dcarrel.sim.pools=20000` to set
 /// the number of scenarios and `-Dcarrel.sim.first=N` to set the first seed.
+@Tag("slow")
 class PoolSimulatorTest {
     private static final long FIRST = Long.getLong("carrel.sim.first", 1);
     private static final int SEEDS = Integer.getInteger("carrel.sim.pools", SimulatorTest.SEEDS);
 
     @Test
-    @Tag("slow")
     void the_invariants_hold_in_two_thousand_simulated_pools() {
         assertThat(PoolSimulator.run(FIRST, SEEDS, System.out)).isEmpty();
     }

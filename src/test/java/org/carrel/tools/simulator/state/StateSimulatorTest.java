@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.carrel.support.tier.LongScenario;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the state simulator. A violation is printed with its seed and its history. To reproduce a violation, run
 /// `./carrel test --long simulate-state sim.first=SEED sim.histories=1`.
+@Tag("slow")
 public class StateSimulatorTest {
     /// The number of seeds that run by default. The seeds of the planted bugs must be in this range.
     public static final int SEEDS = 100;
