@@ -20,11 +20,11 @@ MERGED='booted-memory:booted-service homework:ordinary-week nbgitpuller:jupyterl
 # ---- Sessions survive
 
 # Kill Carrel 105 times while a Shiny page is in use.
-scenario_shiny_kills() { junit LinkTest "rounds=$(size 105 3)"; }
+scenario_shiny_kills() { junit LinkTest "rounds=$(size 105 3)" "seed=$(date +%s)"; }
 
 # Kill Carrel with 20 open sessions, and at every step of a session start.
 scenario_crashes() {
-    junit CrashTest "rounds=$(size 20 1)" "sessions=$(size 20 2)"
+    junit CrashTest "rounds=$(size 20 1)" "sessions=$(size 20 2)" "seed=$(date +%s)"
     junit StartStepsTest "rounds=$(size 5 1)"
 }
 

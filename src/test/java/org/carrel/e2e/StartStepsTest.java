@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /// be either adopted or fully removed, never duplicated, and the user's next start must work. Use `-Dcarrel.rounds=20`
 /// to repeat all steps 20 times.
 @Tag("real")
-@Needs(Thing.R)
+@Needs(Thing.PERL)
 class StartStepsTest {
     private static final int ROUNDS = Integer.getInteger("carrel.rounds", 1);
     private static final long STEP_TIMEOUT_NANOS = 30_000_000_000L;
@@ -41,17 +41,17 @@ class StartStepsTest {
 
     @Test
     void a_kill_at_any_step_of_a_start_leaves_one_session_or_none() throws Exception {
-        try (RunningCarrel carrel = RunningCarrel.demo()) {
+        try (RunningCarrel carrel = RunningCarrel.up("apps:\n  slow: " + StubApp.slowSettings())) {
             for (int round = 1; round <= ROUNDS; round++)
                 for (Step step : Step.values()) killAt(carrel, step, "desk" + round + step.ordinal());
         }
     }
 
     private static void killAt(RunningCarrel carrel, Step step, String name) throws Exception {
-        Path node = carrel.state().resolve("demo/n1");
-        Path sockets = carrel.state().resolve("r/demo/n1");
+        Path node = carrel.state().resolve("n");
+        Path sockets = carrel.state().resolve("r");
         JsonNode asked = JSON.readTree(
-                carrel.send("ben", "POST", "/api/v1/sessions", "{\"app\":\"counter\",\"name\":\"" + name + "\"}")
+                carrel.send("ben", "POST", "/api/v1/sessions", "{\"app\":\"slow\",\"name\":\"" + name + "\"}")
                         .body());
         String id = asked.path("id").asText();
         long deadline = System.nanoTime() + STEP_TIMEOUT_NANOS;
@@ -79,7 +79,7 @@ class StartStepsTest {
         }
         assertThat(halfWritten).as(what).noneMatch(Files::exists);
 
-        JsonNode next = carrel.start("ben", "counter", name);
+        JsonNode next = carrel.start("ben", "slow", name);
         if (leader.isPresent()) {
             assertThat(next.path("id").asText()).as("%s is adopted", what).isEqualTo(id);
             assertThat(leader(id)).as("%s goes on", what).isEqualTo(leader);

@@ -17,9 +17,18 @@ final class StubApp {
     /// Returns the app's settings.
     /// @param more additional settings, each followed by a comma
     static String settings(String more) {
+        return settingsOf(SERVER, more);
+    }
+
+    /// Returns the settings of an app that opens its socket half a second after its process has started.
+    static String slowSettings() {
+        return settingsOf("select(undef,undef,undef,0.5);" + SERVER, "");
+    }
+
+    private static String settingsOf(String program, String more) {
         try {
             String command =
-                    new ObjectMapper().writeValueAsString(List.of("perl", "-MSocket", "-e", SERVER, "{socket}"));
+                    new ObjectMapper().writeValueAsString(List.of("perl", "-MSocket", "-e", program, "{socket}"));
             return "{kind: web, cpu: 0.01, memory: 16M, " + more + "command: " + command + "}\n";
         } catch (JsonProcessingException impossible) {
             throw new IllegalStateException(impossible);

@@ -18,10 +18,13 @@ import org.carrel.session.kind.UnixWebSocket.Message;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,7 +34,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShinyLinkTest {
     private static final Path APP = Path.of("src/test/resources/link/wire");
 
+    /// One R process for the tests that depend only on their own pages.
+    private static LinkedApp shared;
+
     private Path directory;
+
+    @BeforeAll
+    static void startSharedApp(@TempDir Path own) throws Exception {
+        shared = new LinkedApp(own, APP, Map.of());
+    }
+
+    @AfterAll
+    static void stopSharedApp() throws Exception {
+        if (shared != null) shared.close();
+    }
 
     @BeforeEach
     void open() throws Exception {
@@ -104,11 +120,10 @@ class ShinyLinkTest {
 
     @Test
     void binary_messages_work_in_both_directions_across_a_reconnect() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page()) {
+        try (LinkedPage page = shared.page()) {
             page.input("blob", "1");
             page.disconnect();
-            page.resume(app.dial());
+            page.resume(shared.dial());
             Message blob = page.until(Message::binary);
             byte[] all = new byte[256];
             for (int i = 0; i < 256; i++) all[i] = (byte) (255 - i);
@@ -120,10 +135,9 @@ class ShinyLinkTest {
 
     @Test
     void a_resume_replaces_a_half_open_connection() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page()) {
+        try (LinkedPage page = shared.page()) {
             UnixWebSocket old = page.connection;
-            assertThat(page.resume(app.dial())).isEqualTo("h 1 resumed 1");
+            assertThat(page.resume(shared.dial())).isEqualTo("h 1 resumed 1");
             assertThatThrownBy(() -> {
                         while (true) old.receive();
                     })
@@ -135,17 +149,16 @@ class ShinyLinkTest {
 
     @Test
     void a_wrong_key_and_the_key_of_another_page_are_refused_and_harm_nobody() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page();
-                LinkedPage other = app.page()) {
+        try (LinkedPage page = shared.page();
+                LinkedPage other = shared.page()) {
             UnixWebSocket own = page.connection;
-            assertThat(page.resume(app.dial(), "0".repeat(32))).startsWith("h 1 refused wrong key");
-            assertThat(page.resume(app.dial(), other.key)).startsWith("h 1 refused wrong key");
-            assertThat(page.resume(app.dial(), page.key.substring(1))).startsWith("h 1 refused wrong key");
+            assertThat(page.resume(shared.dial(), "0".repeat(32))).startsWith("h 1 refused wrong key");
+            assertThat(page.resume(shared.dial(), other.key)).startsWith("h 1 refused wrong key");
+            assertThat(page.resume(shared.dial(), page.key.substring(1))).startsWith("h 1 refused wrong key");
             page.connection = own;
             page.input("say", "\"still here\"");
             page.until("still here");
-            assertThat(app.logText())
+            assertThat(shared.logText())
                     .contains("a connection was refused: wrong key for the page " + page.id)
                     .doesNotContain(page.key)
                     .doesNotContain(other.key);
@@ -154,8 +167,7 @@ class ShinyLinkTest {
 
     @Test
     void rejects_a_first_frame_that_is_not_a_valid_handshake() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page()) {
+        try (LinkedPage page = shared.page()) {
             for (String first : List.of(
                     "h 2 new",
                     "h",
@@ -174,11 +186,11 @@ class ShinyLinkTest {
                     "h 1 resume " + page.id + " " + page.key + " -1",
                     "h 1 new" + " ".repeat(100_000),
                     "h 1 \u00e9"))
-                try (UnixWebSocket connection = app.dial()) {
+                try (UnixWebSocket connection = shared.dial()) {
                     connection.send(first);
                     assertThat(connection.receive().text()).as(first).matches("h 1 (refused|gone) .+");
                 }
-            try (UnixWebSocket connection = app.dial()) {
+            try (UnixWebSocket connection = shared.dial()) {
                 connection.send(new byte[] {0, 'h', 0});
                 assertThat(connection.receive().text()).startsWith("h 1 refused ");
             }
@@ -205,12 +217,11 @@ class ShinyLinkTest {
                 "m\u00e92 {}"
             })
     void an_invalid_frame_closes_only_its_own_link(String frame) throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page();
-                LinkedPage other = app.page()) {
+        try (LinkedPage page = shared.page();
+                LinkedPage other = shared.page()) {
             page.connection.send(frame);
             assertThat(page.nextControlFrame()).matches("(h 1 refused|b).*");
-            app.awaitLog("SESSION ENDED 1");
+            awaitEndOf(page);
             other.input("say", "\"unharmed\"");
             other.until("unharmed");
         }
@@ -281,10 +292,9 @@ class ShinyLinkTest {
 
     @Test
     void leaving_a_page_ends_its_shiny_session_immediately() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page()) {
+        try (LinkedPage page = shared.page()) {
             page.connection.send("b");
-            app.awaitLog("SESSION ENDED 1");
+            awaitEndOf(page);
         }
     }
 
@@ -327,8 +337,7 @@ class ShinyLinkTest {
 
     @Test
     void messages_are_acknowledged_after_32_and_by_pings() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page()) {
+        try (LinkedPage page = shared.page()) {
             page.connection.send("p" + page.received);
             assertThat(page.nextControlFrame()).isEqualTo("p1");
             for (int i = 0; i < 32; i++) page.input("say", Integer.toString(i));
@@ -445,8 +454,7 @@ class ShinyLinkTest {
 
     @Test
     void a_connection_without_the_link_marker_works_normally() throws Exception {
-        try (LinkedApp app = app();
-                UnixWebSocket plain = app.dialPlain()) {
+        try (UnixWebSocket plain = shared.dialPlain()) {
             plain.send("{\"method\":\"init\",\"data\":{\"say\":\"plain\",\".clientdata_url_search\":\"\"}}");
             String text = plain.receive().text();
             while (!text.contains("\"said\":\"plain\"")) text = plain.receive().text();
@@ -484,13 +492,12 @@ class ShinyLinkTest {
 
     @Test
     void a_page_that_is_downloaded_is_left_as_it_is() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page()) {
+        try (LinkedPage page = shared.page()) {
             page.input("say", "1");
             String address = page.until(message -> message.text().contains("/download/report"))
                     .text()
                     .replaceAll(".*(session/[0-9a-f]+/download/report)[^\"]*.*", "/$1");
-            assertThat(app.http("GET", address, "", ""))
+            assertThat(shared.http("GET", address, "", ""))
                     .contains("shiny.min.js")
                     .doesNotContain("carrel-link");
         }
@@ -498,8 +505,7 @@ class ShinyLinkTest {
 
     @Test
     void a_repeated_upload_is_stored_once() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page()) {
+        try (LinkedPage page = shared.page()) {
             page.message("{\"method\":\"uploadInit\",\"args\":[[{\"name\":\"a\",\"size\":3,\"type\":\"\"},"
                     + "{\"name\":\"b\",\"size\":4,\"type\":\"\"}]],\"tag\":0}");
             String answer = page.until("uploadUrl");
@@ -507,10 +513,10 @@ class ShinyLinkTest {
             String job = answer.replaceAll(".*\"jobId\":\"([^\"]*)\".*", "$1");
             String one = "Carrel-Upload: " + "1".repeat(32) + "\r\n";
             String two = "Carrel-Upload: " + "2".repeat(32) + "\r\n";
-            assertThat(app.http("POST", address, one, "abc")).startsWith("HTTP/1.1 200");
-            assertThat(app.http("POST", address, one, "abc")).startsWith("HTTP/1.1 200");
-            assertThat(app.http("POST", address, two, "defg")).startsWith("HTTP/1.1 200");
-            assertThat(app.http("POST", address, two, "defg")).startsWith("HTTP/1.1 200");
+            assertThat(shared.http("POST", address, one, "abc")).startsWith("HTTP/1.1 200");
+            assertThat(shared.http("POST", address, one, "abc")).startsWith("HTTP/1.1 200");
+            assertThat(shared.http("POST", address, two, "defg")).startsWith("HTTP/1.1 200");
+            assertThat(shared.http("POST", address, two, "defg")).startsWith("HTTP/1.1 200");
             page.message("{\"method\":\"uploadEnd\",\"args\":[\"" + job + "\",\"file\"],\"tag\":1}");
             assertThat(page.until("\"file\"")).contains("[\"3\",\"4\"]");
         }
@@ -540,6 +546,16 @@ class ShinyLinkTest {
                             "pages of this app cannot reconnect after a lost connection: shiny's handlerManager$"
                                     + "addWSHandler has unexpected arguments (shiny ");
         }
+    }
+
+    /// Waits until the shared app logs the end of the Shiny session whose number it sent to the page.
+    private static void awaitEndOf(LinkedPage page) throws Exception {
+        String greeting = page.messages.stream()
+                .map(Message::text)
+                .filter(text -> text.contains("\"page\":"))
+                .findFirst()
+                .orElseThrow();
+        shared.awaitLog("SESSION ENDED " + number(greeting) + "\n");
     }
 
     private static int number(String message) {
