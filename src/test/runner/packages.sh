@@ -32,6 +32,7 @@ full|apache2-bin|test -x /usr/sbin/apache2|a reverse proxy in front of Carrel
 full|age|test -x /usr/bin/age|opening a backup without Carrel
 full|strace|have strace|counting the system calls of a request
 full|python3-pip|test -d /usr/lib/python3/dist-packages/pip|personal Python packages
+full|python3-venv|has_file /usr/lib/python3*/ensurepip|installing the workbench with pip
 full|python3-django|test -d /usr/lib/python3/dist-packages/django|a Python web app
 full|openssh-client|have ssh|SSH from a session
 full|dropbear-bin|test -x /usr/sbin/dropbear|an SSH server

@@ -290,6 +290,9 @@ scenario_jupyterlab() {
     junit GitPullLinksTest,RealWorkloadsTest#'jupyter_answers_*+a_terminal_of_jupyter_*' "jupyter=$CACHE/nbgitpuller/bin/jupyter-lab"
 }
 
+# Install the pinned workbench with the conda client on the PATH, or else with pip, and use its kernels and its terminal.
+scenario_workbench() { need_root && junit WorkbenchTest; }
+
 # Use code-server from conda-forge in Chromium, in path mode and on a session's origin, until it is idle.
 scenario_vscode() {
     need_root

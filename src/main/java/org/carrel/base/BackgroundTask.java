@@ -1,6 +1,7 @@
 package org.carrel.base;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -8,16 +9,30 @@ import java.util.concurrent.FutureTask;
 /// Computes a result on a separate thread before it is needed, so that startup steps can overlap. The thread is a
 /// daemon thread and does not keep the process alive.
 public final class BackgroundTask<T> {
-    private final FutureTask<T> work;
+    private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(10);
 
-    private BackgroundTask(FutureTask<T> work) {
+    private final FutureTask<T> work;
+    private final Thread thread;
+
+    private BackgroundTask(FutureTask<T> work, Thread thread) {
         this.work = work;
+        this.thread = thread;
     }
 
     public static <T> BackgroundTask<T> start(String name, Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
-        Thread.ofPlatform().daemon().name(name).start(task);
-        return new BackgroundTask<>(task);
+        return new BackgroundTask<>(
+                task, Thread.ofPlatform().daemon().name(name).start(task));
+    }
+
+    /// Returns whether the task has ended within the timeout.
+    public boolean awaitEnd(Duration timeout) throws InterruptedException {
+        return thread.join(timeout);
+    }
+
+    /// Interrupts the task if it is still running, and gives it some seconds to clean up.
+    public void cancel() {
+        if (work.cancel(true)) Threads.join(thread, CANCEL_TIMEOUT);
     }
 
     /// Waits for the result, and rethrows the exception if the task failed.

@@ -34,7 +34,8 @@ class NotebookPageTest {
 
     @Test
     void output_of_a_running_cell_arrives_after_carrel_was_killed() throws Exception {
-        try (RunningCarrel carrel = RunningCarrel.demo();
+        try (RunningCarrel carrel =
+                        RunningCarrel.up("apps: {notebook: {kind: jupyter, command: [jupyter-notebook]}}\n");
                 Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launchShell(playwright);
                 Page page = browser.newPage()) {

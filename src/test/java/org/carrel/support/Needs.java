@@ -43,6 +43,7 @@ public @interface Needs {
         PERL("Perl"),
         PYTHON("Python"),
         PIP("Debian's pip package"),
+        VENV("Debian's venv package"),
         DJANGO("Debian's Django package"),
         GIT("Git"),
         SSH_SERVER("dropbear and ssh"),

@@ -68,6 +68,8 @@ final class NeedsCondition implements ExecutionCondition {
             case HAPROXY -> exists("/usr/sbin/haproxy");
             case PERL -> exists("/usr/bin/perl");
             case PYTHON -> exists("/usr/bin/python3");
+            case VENV ->
+                Stream.of(11, 12, 13, 14).anyMatch(minor -> exists("/usr/lib/python3." + minor + "/ensurepip"));
             case PIP -> exists("/usr/lib/python3/dist-packages/pip");
             case DJANGO -> exists("/usr/lib/python3/dist-packages/django");
             case GIT -> exists("/usr/bin/git");

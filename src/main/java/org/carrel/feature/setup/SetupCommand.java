@@ -11,6 +11,7 @@ import org.carrel.cli.CommandException;
 import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
+import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsCheck;
@@ -18,6 +19,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.user.UserId;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.host.SystemPackages;
+import org.carrel.server.workbench.InstallHost;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,6 +38,7 @@ import picocli.CommandLine.Option;
             "Example:",
             "  sudo carrel setup",
             "  sudo carrel setup --install rstudio  add RStudio to a server that is set up",
+            "  sudo carrel setup --install jupyter  add or update JupyterLab",
             "  sudo carrel setup --swap 16G         add only a swap file"
         })
 final class SetupCommand extends ConsoleCommand {
@@ -61,7 +64,7 @@ final class SetupCommand extends ConsoleCommand {
     private final Supplier<Configuration> configuration;
     private final Path root;
 
-    /// @param root the root of the file system in which to look for RStudio Server and swap
+    /// @param root the root of the file system in which to look for editors and swap
     SetupCommand(FeatureSet features, Supplier<Configuration> configuration, Path root) {
         this.features = features;
         this.configuration = configuration;
@@ -78,6 +81,8 @@ final class SetupCommand extends ConsoleCommand {
                         ? Optional.of(new LocalServer(old, old.http().listen(), features, environment()))
                         : Optional.empty();
         if (!swapSteps.isEmpty() && questions.namesNothing()) addSwap(prompter, swapSteps);
+        else if (questions.namesOnlySoftware() && current.isPresent() && hasJoined(current.get()))
+            installOnJoinedNode(prompter, current.get(), swapSteps);
         else if (questions.namesOnlySoftware()
                 && current.filter(LocalServer::isSetUp).isPresent())
             addSoftware(prompter, current.orElseThrow(), swapSteps);
@@ -132,6 +137,21 @@ final class SetupCommand extends ConsoleCommand {
         return new SwapFile(root, SystemPackages.machine(this::printProgress));
     }
 
+    private static boolean hasJoined(LocalServer server) throws IOException {
+        Path key = server.settings().cluster().key();
+        return Files.exists(key) && !ClusterKey.open(key).canSign();
+    }
+
+    /// Adds no apps, because they come from the first server.
+    private void installOnJoinedNode(Prompter prompter, LocalServer server, List<SetupPlan.Step> swapSteps)
+            throws IOException, InterruptedException, CommandException {
+        List<SetupPlan.Step> steps = new ArrayList<>(swapSteps);
+        steps.addAll(
+                planSoftware(prompter, questions.askSoftware(prompter), server).installSteps());
+        printList("Steps:", steps.stream().map(SetupPlan.Step::title).toList());
+        if (!dryRun) confirmAndRun(prompter, steps, () -> println("\nThe software is installed on this node."));
+    }
+
     /// Leaves the settings file and the users as they are.
     private void addSoftware(Prompter prompter, LocalServer server, List<SetupPlan.Step> swapSteps)
             throws IOException, InterruptedException, CommandException {
@@ -139,10 +159,10 @@ final class SetupCommand extends ConsoleCommand {
         List<String> warnings = List.of();
         Path key = server.settings().cluster().key();
         if (Files.exists(key)) {
-            SetupPlan.requireFirstServer(key);
             start.add(new SetupPlan.Step(
                     "Apply the settings and apps, if the cluster shares them", server::applyIfShared));
-            warnings = List.of(SetupMessages.APPLY_WARNING, "install the software on the other nodes yourself");
+            warnings =
+                    List.of(SetupMessages.APPLY_WARNING, "afterwards, run the same command on each of the other nodes");
         }
         List<SetupPlan.Step> steps = new ArrayList<>(swapSteps);
         steps.addAll(
@@ -162,8 +182,9 @@ final class SetupCommand extends ConsoleCommand {
             throws IOException, InterruptedException, CommandException {
         List<App> apps = SettingsCheck.apps(server.settings(), configuration.get());
         var rstudio = new RStudioServer(root, environment().variable("PATH").orElse(""));
-        return new SoftwarePlan(
-                chosen, rstudioQuestions.ask(prompter, chosen, rstudio, apps), apps, this::printProgress);
+        var packages = new SystemPackages(SystemPackages.machine(this::printProgress), this::printProgress);
+        var host = new InstallHost(root, environment().environment(), packages, this::printProgress);
+        return new SoftwarePlan(chosen, rstudioQuestions.ask(prompter, chosen, rstudio, apps), apps, host);
     }
 
     private void confirmAndRun(Prompter prompter, List<SetupPlan.Step> steps, SetupPlan.Action finish)

@@ -16,7 +16,7 @@ final class SetupMessages {
             HTTPS""";
 
     static final String SOFTWARE_QUESTION = """
-            Carrel can install R with Shiny, Jupyter and RStudio, each with a first app.
+            Carrel can install R with Shiny, JupyterLab and RStudio, each with a first app.
             Install (r, jupyter, rstudio, a list such as r,rstudio, or none)""";
 
     static final String RSTUDIO_PACKAGE_QUESTION = """

@@ -62,7 +62,7 @@ record SetupPlan(
         return new SetupPlan(answers, edit, settings, warnings, progress);
     }
 
-    static void requireFirstServer(Path key) throws IOException {
+    private static void requireFirstServer(Path key) throws IOException {
         if (!ClusterKey.open(key).canSign())
             throw new IOException("this machine has joined a cluster; change the settings on the first server");
     }

@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -15,7 +14,6 @@ import org.carrel.base.file.AdministratorFiles;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.yaml.ValueParsers;
 import org.carrel.domain.app.App;
-import org.carrel.server.host.SystemPackages;
 
 /// The software that `carrel setup` can install, each with a first app.
 enum Software {
@@ -41,18 +39,6 @@ enum Software {
                 .map(word -> valueOf(word.toUpperCase(Locale.ROOT)))
                 .distinct()
                 .toList();
-    }
-
-    /// Returns the Debian packages for the chosen software. Jupyter gets an R kernel if R is chosen too.
-    static List<String> packages(List<Software> chosen) {
-        List<String> packages = new ArrayList<>();
-        if (chosen.contains(R)) packages.addAll(SystemPackages.SHINY);
-        // The terminal of Debian 12's notebook needs node-xterm; see terminal.py.
-        if (chosen.contains(JUPYTER))
-            packages.addAll(List.of("jupyter-notebook", "python3-ipykernel", "python3-pip", "node-xterm", "git"));
-        if ((chosen.contains(R) || chosen.contains(RSTUDIO)) && chosen.contains(JUPYTER))
-            packages.add("r-cran-irkernel");
-        return packages;
     }
 
     Optional<App> findApp(List<App> apps) {

@@ -8,20 +8,37 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.carrel.base.Loop;
-import org.carrel.base.Trigger;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.config.DefaultPaths;
 
 /// Installs Debian packages with apt-get, for the demo and for `carrel setup`.
-/// @param output receives progress messages for the user, one line at a time
-public record SystemPackages(Tools tools, Consumer<String> output) {
+public final class SystemPackages {
     public static final List<String> SHINY = List.of("r-base-core", "r-cran-shiny");
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final int UPDATE_TRIES = 3;
+    /// With its defaults, apt-get waits for minutes for a mirror that does not respond.
+    private static final List<String> UPDATE_LIMITS =
+            List.of("-o", "Acquire::http::Timeout=10", "-o", "Acquire::Retries=0");
+    /// A caching proxy may stay quiet while it fetches a large package.
+    private static final List<String> INSTALL_LIMITS =
+            List.of("-o", "Acquire::http::Timeout=15", "-o", "Acquire::Retries=1");
+
+    private final Tools tools;
+    private final Consumer<String> output;
+    /// Only one apt-get can run at a time. The permit also guards `hasLists`.
+    private final Semaphore turn = new Semaphore(1);
+
+    private boolean hasLists;
+
+    /// @param output receives progress messages for the user, one line at a time
+    public SystemPackages(Tools tools, Consumer<String> output) {
+        this.tools = tools;
+        this.output = output;
+    }
 
     /// The operating system functions that the installer needs. Tests use a fake.
     public interface Tools {
@@ -38,27 +55,47 @@ public record SystemPackages(Tools tools, Consumer<String> output) {
                 throws IOException, InterruptedException;
     }
 
-    /// Installs the packages, and shows the last lines of apt-get's output if it fails.
-    /// @return the exit status of apt-get
-    public int install(List<String> packages) throws IOException, InterruptedException {
-        List<String> last = new ArrayList<>();
-        int status = 1;
-        for (int attempt = 1; attempt <= UPDATE_TRIES && status != 0; attempt++) {
-            status = tools.run(apt("update"), TIMEOUT, last::addAll);
-            if (status != 0 && attempt < UPDATE_TRIES) output.accept("apt-get update failed, trying again");
-        }
-        // Continue even if the update failed, because the existing package lists may be sufficient.
-        List<String> command = new ArrayList<>(apt("install"));
-        command.add("--no-install-recommends");
-        command.addAll(packages);
-        last.clear();
-        status = tools.run(command, TIMEOUT, last::addAll);
-        if (status != 0) last.forEach(line -> output.accept("  " + line));
-        return status;
+    public Tools tools() {
+        return tools;
     }
 
-    private static List<String> apt(String verb) {
-        return List.of("apt-get", "-q", "-y", "-o", "DPkg::Lock::Timeout=300", verb);
+    public boolean canInstall() {
+        return tools.isRoot() && tools.has("apt-get");
+    }
+
+    /// Installs the packages, and shows the last lines of apt-get's output if it fails. A second caller waits until
+    /// the first has finished or timed out.
+    /// @return the exit status of apt-get
+    public int install(List<String> packages) throws IOException, InterruptedException {
+        turn.acquire();
+        try {
+            // Continue even if the update failed, because the existing package lists may be sufficient.
+            if (!hasLists) hasLists = updateLists();
+            List<String> command = apt(INSTALL_LIMITS, "install");
+            command.add("--no-install-recommends");
+            command.addAll(packages);
+            List<String> last = new ArrayList<>();
+            int status = tools.run(command, TIMEOUT, last::addAll);
+            if (status != 0) last.forEach(line -> output.accept("  " + line));
+            return status;
+        } finally {
+            turn.release();
+        }
+    }
+
+    private boolean updateLists() throws IOException, InterruptedException {
+        for (int attempt = 1; attempt <= UPDATE_TRIES; attempt++) {
+            if (tools.run(apt(UPDATE_LIMITS, "update"), TIMEOUT, _ -> {}) == 0) return true;
+            if (attempt < UPDATE_TRIES) output.accept("apt-get update failed, trying again");
+        }
+        return false;
+    }
+
+    private static List<String> apt(List<String> limits, String verb) {
+        List<String> command = new ArrayList<>(List.of("apt-get", "-q", "-y", "-o", "DPkg::Lock::Timeout=300"));
+        command.addAll(limits);
+        command.add(verb);
+        return command;
     }
 
     /// Returns the implementation that acts on the real machine.
@@ -68,7 +105,6 @@ public record SystemPackages(Tools tools, Consumer<String> output) {
 
     private record ThisMachine(Consumer<String> output) implements Tools {
         private static final int LAST_LINES = 5;
-        private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
         @Override
         public boolean isRoot() {
@@ -103,7 +139,7 @@ public record SystemPackages(Tools tools, Consumer<String> output) {
         public int run(List<String> command, Duration timeout, Consumer<List<String>> lines)
                 throws IOException, InterruptedException {
             Deque<String> last = new ArrayDeque<>();
-            try (Loop _ = showProgress(command.getFirst())) {
+            try (Loop _ = InstallProgress.show(command.getFirst(), output)) {
                 int status = ChildProgram.of(command)
                         .variable("DEBIAN_FRONTEND", "noninteractive")
                         .mergeErrors()
@@ -121,17 +157,6 @@ public record SystemPackages(Tools tools, Consumer<String> output) {
                 lines.accept(List.copyOf(last));
                 return 124;
             }
-        }
-
-        private Loop showProgress(String program) {
-            long start = System.nanoTime();
-            Trigger pause = Trigger.pause(PROGRESS_INTERVAL);
-            return Loop.of("install-progress", PROGRESS_INTERVAL, () -> {
-                        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
-                        output.accept(program + " … " + seconds + " s");
-                        return pause;
-                    })
-                    .startAfter(pause);
         }
     }
 }

@@ -31,7 +31,7 @@ final class InstalledPrograms {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_MESSAGE_LENGTH = 8192;
     /// The `PATH` of sessions.
-    private static final List<String> DEFAULT_DIRECTORIES =
+    static final List<String> DEFAULT_DIRECTORIES =
             List.of("/usr/local/bin", "/usr/bin", "/bin", "/usr/local/sbin", "/usr/sbin", "/sbin");
 
     private static final Predicate<Packages> NEEDS_SHINY =

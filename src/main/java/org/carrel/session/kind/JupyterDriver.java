@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Embedding;
@@ -65,21 +66,37 @@ public final class JupyterDriver implements KindDriver {
     /// The directories of Anaconda and The Littlest JupyterHub, which are not on the `PATH` of system services.
     private static final List<String> EXTRA_DIRECTORIES =
             List.of("/opt/conda/bin", "/opt/miniconda3/bin", "/opt/anaconda3/bin", "/opt/tljh/user/bin");
+    /// The directories in which every Carrel looks for Jupyter, whatever its own `PATH` is.
+    public static final List<String> DIRECTORIES = Stream.concat(
+                    InstalledPrograms.DEFAULT_DIRECTORIES.stream(), EXTRA_DIRECTORIES.stream())
+            .toList();
+    /// The directory in which root installs the workbench (ADR 131).
+    public static final Path WORKBENCH = Path.of("/opt/carrel-workbench");
 
     private final InstalledPrograms installedPrograms;
     private final InstalledPrograms extraPrograms;
+    private final InstalledPrograms workbench;
 
     public JupyterDriver() {
-        this(InstalledPrograms.ofThisMachine(), new InstalledPrograms(EXTRA_DIRECTORIES));
+        this(
+                InstalledPrograms.ofThisMachine(),
+                new InstalledPrograms(EXTRA_DIRECTORIES),
+                new InstalledPrograms(List.of(WORKBENCH + "/current/bin")));
     }
 
     JupyterDriver(InstalledPrograms installedPrograms) {
-        this(installedPrograms, installedPrograms);
+        this(installedPrograms, installedPrograms, installedPrograms);
     }
 
-    private JupyterDriver(InstalledPrograms installedPrograms, InstalledPrograms extraPrograms) {
+    JupyterDriver(InstalledPrograms installedPrograms, InstalledPrograms extraPrograms, InstalledPrograms workbench) {
         this.installedPrograms = installedPrograms;
         this.extraPrograms = extraPrograms;
+        this.workbench = workbench;
+    }
+
+    /// Returns whether this `jupyter-lab` is new enough for Carrel.
+    public static boolean isUsableLab(Path program) {
+        return JupyterPackages.supportsUnixSockets(program);
     }
 
     @Override
@@ -168,12 +185,16 @@ public final class JupyterDriver implements KindDriver {
         return argv;
     }
 
-    /// Finds the program to run. JupyterLab is preferred, unless it is too old to listen on a Unix socket.
+    /// Finds the program to run. JupyterLab is preferred, unless it is too old to listen on a Unix socket. The
+    /// workbench comes late, so that installing it does not change the editor of an app that works.
     private Optional<Path> findProgram(App app) {
-        if (!app.command().isEmpty()) return find(app.command().getFirst());
+        if (!app.command().isEmpty())
+            return find(app.command().getFirst())
+                    .or(() -> workbench.find(app.command().getFirst()));
         Optional<Path> lab = find(LAB);
         return lab.filter(JupyterPackages::supportsUnixSockets)
                 .or(() -> find(NOTEBOOK))
+                .or(() -> workbench.find(LAB))
                 .or(() -> lab);
     }
 
@@ -279,8 +300,8 @@ public final class JupyterDriver implements KindDriver {
                 : findProgram(app).isEmpty())
             return Optional.of(
                     named.isEmpty()
-                            ? "Jupyter is not installed; run apt-get install jupyter-notebook"
-                                    + " r-cran-irkernel, or install jupyterlab if your system provides it"
+                            ? "Jupyter is not installed; run carrel setup --install r,jupyter,"
+                                    + " or apt-get install jupyter-notebook r-cran-irkernel"
                             : "the program " + named + " was not found; set `command` to " + LAB + ", " + NOTEBOOK
                                     + ", or the full path of one of them");
         return AppLocation.missingDirectory(app);

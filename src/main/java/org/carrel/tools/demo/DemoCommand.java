@@ -50,7 +50,7 @@ import picocli.CommandLine.Option;
         name = "demo",
         description = {
             "Run a demo of Carrel on this machine, with real apps and sample users.",
-            "If R or Shiny is missing, the demo installs it (this requires root"
+            "The demo installs JupyterLab, R and Shiny if they are missing (R requires root"
                     + " and apt). Press Ctrl-C to stop the demo and its sessions."
         },
         footer = {"", "Example:", "  carrel demo --port 8080 --password open-sesame"})
@@ -82,6 +82,9 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--no-install",
             description = "Do not install any packages. Without R, the demo still offers its built-in app.")
     private boolean noInstall;
+
+    @Option(names = "--install-only", hidden = true, description = "Install what the demo lacks, and exit.")
+    private boolean installOnly;
 
     @Option(names = "--no-samples", description = "Do not add the sample report, API and course.")
     private boolean noSamples;
@@ -152,6 +155,10 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws StartException, InterruptedException {
         try {
+            if (installOnly) {
+                software().install();
+                return 0;
+            }
             if ("-".equals(password)) password = readPassword();
             return killIntervalSeconds == null ? demo() : runCrashTest(killIntervalSeconds);
         } catch (StartException failed) {
@@ -173,9 +180,8 @@ public final class DemoCommand implements Callable<Integer> {
         }
         BackgroundTask<PasswordHash> hash =
                 BackgroundTask.start("password-hash", () -> hashOf(secret, DemoSettings.usersFile(paths())));
-        RInstaller.Outcome r = new RInstaller(SystemPackages.machine(DemoCommand::print), DemoCommand::print)
-                .ensureInstalled(!noInstall);
-        if (r instanceof RInstaller.Outcome.Missing(var sentence)) print(sentence);
+        DemoSoftware software = software();
+        software.install();
         Optional<RootPreloader> ahead = RootPreloader.start();
         KindRegistry kinds = features.kinds(Privileges.isRoot());
         MachineSize machine = MachineSize.detect();
@@ -200,7 +206,9 @@ public final class DemoCommand implements Callable<Integer> {
         if (startsDemo) rserve = rserve.checkPort(DemoCommand::print);
         demo = rserve.applyTo(demo, me);
         if (rserve.requested() && me.isFirst()) rserveProblem(demo, kinds).ifPresent(DemoCommand::print);
-        demo = new DemoSettings(adjustSettings(demo.settings(), kinds), demo.password());
+        demo = new DemoSettings(adjustSettings(software.applyTo(demo).settings(), kinds), demo.password());
+        List<App> apps = demo.settings().catalog().apps();
+        if (startsDemo) software.describeMissing(apps).forEach(DemoCommand::print);
         Optional<Path> home = CarrelInstallation.home();
         if (home.isPresent() && me.isFirst()) demo.copyApps(home.get().resolve("demo/apps"));
         DemoNodes others = new DemoNodes(
@@ -209,7 +217,12 @@ public final class DemoCommand implements Callable<Integer> {
         Path uids = PrivilegedStartup.uids(stateOf(DemoNode.STANDALONE));
         Optional<DemoSamples> samples = home.filter(_ -> startsDemo && !noSamples)
                 .map(it -> new DemoSamples(
-                        it.resolve("demo/samples"), SystemPackages.machine(_ -> {}), !noInstall, DemoCommand::print));
+                        it.resolve("demo/samples"),
+                        apps,
+                        software.hasRKernel(),
+                        SystemPackages.machine(_ -> {}),
+                        !noInstall,
+                        DemoCommand::print));
         Demo lifecycle = new Demo(demo, me, rserve, hash, from.hasPredecessor(), others, uids, log, samples);
         return new ServerProcess(features, ahead, demo.settings(), configuration, kinds, lifecycle)
                 .run(takeOverOptions.describeProcess(), from, warmUp);
@@ -254,6 +267,10 @@ public final class DemoCommand implements Callable<Integer> {
         if (state != null) arguments.addAll(List.of("--state", state.toString()));
         if (sessions != null) arguments.addAll(List.of("--sessions", sessions.toString()));
         return arguments;
+    }
+
+    private DemoSoftware software() {
+        return DemoSoftware.ofThisMachine(paths(), !noInstall, DemoCommand::print);
     }
 
     private Path stateOf(DemoNode node) {
@@ -388,9 +405,7 @@ public final class DemoCommand implements Callable<Integer> {
                 lines.add("  Test failover  kill one of these processes with kill -9 and watch "
                         + server.portalAddress() + "cluster");
             if (demo.rserve().isPresent()) rserve.summaryLines(me.nodeCount()).forEach(line -> lines.add("  " + line));
-            if (samples.isPresent())
-                lines.add(
-                        "  Samples        ben is publishing a report and an API, and handing out an assignment to ada");
+            samples.ifPresent(it -> lines.add("  Samples        " + it.summary()));
             lines.add("  Add an app     copy a directory that contains an app.R into "
                     + demo.settings().storage().appsDirectory());
             lines.add("");

@@ -14,35 +14,37 @@ import java.util.Optional;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiException;
 import org.carrel.api.ApiProtocol;
-import org.carrel.api.AppInfo;
 
-/// The demo's course, in which ben teaches ada. At every start of the demo, ada has a deadline ahead of her.
+/// The demo's course, in which ben teaches ada. At every start of a demo with an editor, ada has a deadline.
 /// @param benByPassword for the invitation, which a token cannot make
 record DemoCourse(ApiClient ben, ApiClient benByPassword, ApiClient ada) {
     private static final String COURSES = ApiProtocol.ROOT + "/courses";
     private static final String MEMBERSHIPS = ApiProtocol.ROOT + "/course-memberships";
     private static final String TITLE = "Statistics 101";
     private static final String FOLDER = "geyser-exercise";
-    /// The course uses the first of these apps that the machine can run.
-    private static final List<String> APPS = List.of("rstudio", "notebook", "vscode", "hello");
 
-    void add(Path handout) throws IOException {
+    /// @param app the app in which the assignment opens
+    /// @param handout the files of the assignment, or an empty list for a course without assignments
+    void add(String app, List<Path> handout) throws IOException {
         ZonedDateTime nextWeek = ZonedDateTime.now(ZoneId.systemDefault())
                 .plusWeeks(1)
                 .withHour(17)
                 .truncatedTo(ChronoUnit.HOURS);
         Optional<JsonNode> existing = membershipOf(ben);
         String course = COURSES + "/"
-                + (existing.isPresent() ? existing.get() : create(nextWeek))
+                + (existing.isPresent() ? existing.get() : ben.post(COURSES, schedule(app, nextWeek), JsonNode.class))
                         .path("id")
                         .asText();
         Optional<JsonNode> student = membershipOf(ada);
         if (student.isEmpty()) benByPassword.post(course + "/members", Map.of("user", "ada"));
         if (student.filter(it -> it.path("accepted").asBoolean()).isEmpty()) ada.post(course + "/membership", Map.of());
 
+        if (handout.isEmpty()) return;
         List<JsonNode> assignments = ben.list(course + "/assignments", JsonNode.class);
         if (assignments.stream().anyMatch(DemoCourse::isDue)) return;
-        for (String file : List.of("README.md", "eruptions.csv")) uploadIfMissing(handout.resolve(file));
+        // An earlier demo may have created the course when the machine had no editor.
+        if (existing.isPresent() && assignments.isEmpty()) ben.post(course, schedule(app, nextWeek));
+        for (Path file : handout) uploadIfMissing(file);
         String name = assignments.isEmpty() ? "Geyser exercise" : "Geyser exercise " + nextWeek.toLocalDate();
         ben.post(course + "/assignments", Map.of("name", name, "folder", FOLDER, "deadline", nextWeek.toInstant()));
     }
@@ -53,21 +55,16 @@ record DemoCourse(ApiClient ben, ApiClient benByPassword, ApiClient ada) {
                 .findFirst();
     }
 
-    private JsonNode create(ZonedDateTime meeting) throws IOException {
-        List<String> offered = ben.list(ApiProtocol.APPS, AppInfo.class).stream()
-                .map(AppInfo::id)
-                .toList();
-        Map<String, Object> course = Map.ofEntries(
+    private static Map<String, Object> schedule(String app, ZonedDateTime meeting) {
+        return Map.ofEntries(
                 Map.entry("title", TITLE),
-                Map.entry(
-                        "apps", APPS.stream().filter(offered::contains).limit(1).toList()),
+                Map.entry("apps", List.of(app)),
                 Map.entry("people", 1),
                 Map.entry("begins", meeting.toLocalDateTime().toString()),
                 Map.entry("zone", meeting.getZone().getId()),
                 Map.entry("minutes", 90),
                 Map.entry("weeks", 12),
                 Map.entry("warm", false));
-        return ben.post(COURSES, course, JsonNode.class);
     }
 
     private static boolean isDue(JsonNode assignment) {

@@ -203,13 +203,20 @@ public record DemoSettings(Settings settings, String password) {
     }
 
     private static App notebook() {
-        return app(
-                "notebook",
-                "jupyter",
-                "Notebook",
-                "Jupyter with the R kernel: text, code and plots on one page.",
-                List.of(),
-                1L << 30);
+        return app("notebook", "jupyter", "Notebook", "Jupyter with Python and a terminal.", List.of(), 1L << 30);
+    }
+
+    /// Returns a copy of these settings in which the notebook fits the machine's Jupyter.
+    /// @param command the command of the JupyterLab to use, or an empty list to let Carrel search
+    DemoSettings withJupyter(List<String> command, boolean hasR) {
+        String description = "Jupyter with R, Python and a terminal: text, code and plots on one page.";
+        App notebook = hasR
+                ? app("notebook", "jupyter", "R workbench", description, command, 1L << 30)
+                : notebook().withCommand(command);
+        List<App> apps = settings.catalog().apps().stream()
+                .map(app -> app.id().equals(notebook.id()) ? notebook : app)
+                .toList();
+        return new DemoSettings(settings.withApps(apps), password);
     }
 
     private static App rstudio() {

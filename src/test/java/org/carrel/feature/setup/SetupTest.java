@@ -95,6 +95,7 @@ class SetupTest {
                 .contains(
                         "The answer must be a host name",
                         "will serve https://r.lab.example, with ada",
+                        "Install or update JupyterLab",
                         "r-cran-irkernel",
                         "Create the cluster key",
                         "Path mode:",
@@ -128,6 +129,17 @@ class SetupTest {
         assertThat(dryRun(0, PROXY + REST.replace("no-", "")))
                 .contains("will replace those of all other nodes")
                 .doesNotContain("Create the cluster key");
+    }
+
+    @Test
+    void a_node_that_has_joined_gets_only_the_software() throws IOException {
+        Path key = directory.resolve("key");
+        ClusterKey.create(key, new ClusterName("carrel"), Instant.now());
+        AtomicFile.replace(key.resolve("issuers"), "n1.example:8443".getBytes(StandardCharsets.UTF_8), "rw-------");
+        assertThat(dryRun(0, "--install r,jupyter"))
+                .contains("Install or update JupyterLab", "r-cran-shiny")
+                .doesNotContain("Add the app", "Apply");
+        assertThat(dryRun(1, PROXY + REST.replace("no-", ""))).contains("has joined a cluster");
     }
 
     @Test

@@ -77,6 +77,17 @@ class JupyterDriverTest extends KindContract {
         assertThat(executable(driver, List.of())).isEqualTo(lab);
     }
 
+    @Test
+    void the_workbench_does_not_replace_the_editor_of_an_app(@TempDir Path places, @TempDir Path own) throws Exception {
+        InstalledPrograms machine = new InstalledPrograms(List.of(places.toString()));
+        JupyterDriver driver = new JupyterDriver(machine, machine, new InstalledPrograms(List.of(own.toString())));
+        String workbench = program(own, "jupyter-lab");
+        assertThat(executable(driver, List.of())).isEqualTo(workbench);
+        String notebook = program(places, "jupyter-notebook");
+        assertThat(executable(driver, List.of())).isEqualTo(notebook);
+        assertThat(executable(driver, List.of("jupyter-lab"))).isEqualTo(workbench);
+    }
+
     private static void installed(Path prefix, String... packages) throws IOException {
         for (String one : packages)
             Files.createDirectories(

@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.carrel.config.ClusterSettings;
 import org.carrel.config.DefaultPaths;
@@ -24,12 +21,10 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
 import org.carrel.main.Features;
-import org.carrel.server.host.SystemPackages;
-import org.carrel.tools.demo.RInstaller.Outcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the demo's settings, its apps and its automatic installation of R.
+/// Tests the demo's settings and its apps.
 class DemoTest {
     @TempDir
     Path directory;
@@ -144,111 +139,6 @@ class DemoTest {
                     .extracting(entry -> entry.app().title())
                     .containsExactly("Hello", "Counter", "Old Faithful", "Mine");
             assertThat(catalog.lastProblem()).isEmpty();
-        }
-    }
-
-    @Test
-    void does_nothing_if_r_is_installed() throws Exception {
-        FakeTools tools = new FakeTools(true, true, "Rscript", "apt-get");
-        assertThat(tools.ensure(true)).isEqualTo(new Outcome.Present());
-        assertThat(tools.commands).isEmpty();
-    }
-
-    @Test
-    void installs_r_and_explains_why() throws Exception {
-        FakeTools tools = new FakeTools(true, false, "apt-get");
-        assertThat(tools.ensure(true)).isEqualTo(new Outcome.Installed());
-        assertThat(tools.messages.getFirst())
-                .startsWith(
-                        "R is not installed; installing r-base-core, r-cran-shiny, r-cran-plumber with apt-get for the demo");
-        assertThat(tools.commands.getLast())
-                .contains("install", "--no-install-recommends", "r-base-core", "r-cran-shiny");
-    }
-
-    @Test
-    void a_failed_apt_update_is_retried_and_is_not_fatal() throws Exception {
-        FakeTools tools = new FakeTools(true, false, "apt-get");
-        tools.updateStatus = 100;
-        assertThat(tools.ensure(true)).isEqualTo(new Outcome.Installed());
-        assertThat(tools.commands).hasSize(4);
-    }
-
-    @Test
-    void explains_manual_installation_if_r_cannot_be_installed_automatically() throws Exception {
-        assertThat(new FakeTools(true, false, "apt-get").ensure(false))
-                .asString()
-                .contains("--no-install", RInstaller.MANUAL_INSTALL_COMMAND);
-        assertThat(new FakeTools(false, false, "apt-get").ensure(true))
-                .asString()
-                .contains("only root", RInstaller.MANUAL_INSTALL_COMMAND);
-        assertThat(new FakeTools(true, false).ensure(true)).asString().contains("only on Debian");
-        assertThat(new FakeTools(true, false, "Rscript").ensure(false))
-                .asString()
-                .contains("The R package `shiny` is not installed");
-    }
-
-    @Test
-    void a_failed_installation_shows_the_last_lines_and_the_demo_continues() throws Exception {
-        FakeTools tools = new FakeTools(true, false, "apt-get");
-        tools.installStatus = 100;
-        assertThat(tools.ensure(true)).asString().contains("failed with exit status 100", "The demo continues");
-        assertThat(tools.messages).contains("  E: no space left");
-    }
-
-    @Test
-    void a_program_that_fails_gives_its_last_lines() throws Exception {
-        List<String> lines = new ArrayList<>();
-        int status = SystemPackages.machine(line -> {})
-                .run(List.of("sh", "-c", "seq 10; exit 3"), Duration.ofSeconds(20), lines::addAll);
-        assertThat(status).isEqualTo(3);
-        assertThat(lines).containsExactly("6", "7", "8", "9", "10");
-    }
-
-    private static final class FakeTools implements SystemPackages.Tools {
-        private final boolean root;
-        private boolean shiny;
-        private final Set<String> programs;
-        private final List<List<String>> commands = new ArrayList<>();
-        private final List<String> messages = new ArrayList<>();
-        private int updateStatus;
-        private int installStatus;
-
-        FakeTools(boolean root, boolean shiny, String... programs) {
-            this.root = root;
-            this.shiny = shiny;
-            this.programs = new HashSet<>(List.of(programs));
-        }
-
-        Outcome ensure(boolean mayInstall) throws InterruptedException {
-            return new RInstaller(this, messages::add).ensureInstalled(mayInstall);
-        }
-
-        @Override
-        public boolean isRoot() {
-            return root;
-        }
-
-        @Override
-        public boolean has(String program) {
-            return programs.contains(program);
-        }
-
-        @Override
-        public boolean hasShiny() {
-            return shiny;
-        }
-
-        @Override
-        public int run(List<String> command, Duration timeout, Consumer<List<String>> lines) {
-            commands.add(command);
-            if (command.contains("update")) return updateStatus;
-            if (installStatus != 0) {
-                lines.accept(List.of("E: no space left"));
-                return installStatus;
-            }
-            programs.add("Rscript");
-            shiny = true;
-            return 0;
         }
     }
 }

@@ -1,4 +1,4 @@
-package org.carrel.tools.demo;
+package org.carrel.server.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.carrel.server.host.SystemPackages;
 import org.carrel.support.ChildJvm;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests the real installation code with a fake `apt-get` on the path. The header of the fake script lists the behavior
 /// that it reproduces.
 @Needs(Thing.ROOT)
-class RInstallerTest {
+class AptGetTest {
     @TempDir
     Path bin;
 
@@ -30,26 +29,23 @@ class RInstallerTest {
     }
 
     @Test
-    void installs_r_without_prompting_even_if_the_first_update_fails() throws Exception {
+    void installs_without_prompting_and_updates_the_lists_until_that_has_worked() throws Exception {
         Files.writeString(bin.resolve("failing-updates"), "once\n");
-        assertThat(ensure()).endsWith("Installed[]");
+        assertThat(ensure()).endsWith("status 0");
+        String options = "-q -y -o DPkg::Lock::Timeout=300 -o Acquire::http::Timeout=";
+        String update = options + "10 -o Acquire::Retries=0 update";
+        String install = options + "15 -o Acquire::Retries=1 install --no-install-recommends ";
         assertThat(Files.readAllLines(bin.resolve("calls")))
-                .containsExactly(
-                        "-q -y -o DPkg::Lock::Timeout=300 update",
-                        "-q -y -o DPkg::Lock::Timeout=300 update",
-                        "-q -y -o DPkg::Lock::Timeout=300 install --no-install-recommends r-base-core r-cran-shiny"
-                                + " r-cran-plumber");
+                .containsExactly(update, update, install + "r-base-core r-cran-shiny", install + "r-cran-plumber");
     }
 
     @Test
-    void shows_the_apt_error_and_continues_if_no_package_lists_are_available() throws Exception {
+    void shows_the_apt_error_if_no_package_lists_are_available() throws Exception {
         Files.writeString(bin.resolve("failing-updates"), "once\ntwice\nthrice\n");
-        assertThat(ensure())
-                .contains("E: Unable to locate package r-base-core")
-                .contains("apt-get install failed with exit status 100", RInstaller.MANUAL_INSTALL_COMMAND);
+        assertThat(ensure()).contains("E: Unable to locate package r-base-core").endsWith("status 100");
     }
 
-    /// Runs the installer in a child JVM and returns its output. The last line is the outcome.
+    /// Runs the installer in a child JVM and returns its output. The last line is the exit status.
     private String ensure() throws Exception {
         Process child = ChildJvm.start(Ensure.class, Map.of("PATH", bin.toString()));
         List<String> output = child.inputReader().readAllLines();
@@ -58,9 +54,10 @@ class RInstallerTest {
     }
 
     static final class Ensure {
-        public static void main(String[] arguments) throws InterruptedException {
-            System.out.println(new RInstaller(SystemPackages.machine(System.out::println), System.out::println)
-                    .ensureInstalled(true));
+        public static void main(String[] arguments) throws Exception {
+            var packages = new SystemPackages(SystemPackages.machine(System.out::println), System.out::println);
+            int status = packages.install(SystemPackages.SHINY);
+            System.out.println("status " + (status == 0 ? packages.install(List.of("r-cran-plumber")) : status));
         }
     }
 }

@@ -1,0 +1,15 @@
+package org.carrel.server.workbench;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// A package client that can install the workbench.
+sealed interface WorkbenchSource permits CondaSource, PipSource {
+    PackageLock lock();
+
+    /// Installs exactly the packages of the lock, and writes only to the two directories.
+    /// @param prefix the directory to create
+    /// @param scratch an empty directory for downloads, which the caller deletes
+    /// @throws IOException if the client is missing or fails; the message says why
+    void install(Path prefix, Path scratch) throws IOException, InterruptedException;
+}
