@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.carrel.base.Loop;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.base.child.ChildTimeoutException;
@@ -26,6 +27,16 @@ public final class SystemPackages {
     /// A caching proxy may stay quiet while it fetches a large package.
     private static final List<String> INSTALL_LIMITS =
             List.of("-o", "Acquire::http::Timeout=15", "-o", "Acquire::Retries=1");
+
+    private static final String MANUAL_INDEX_FLAG = "/var/lib/man-db/auto-update";
+    /// On a machine from an image, man-db's trigger indexes all manual pages again, which can take minutes. It does
+    /// nothing without its flag file, and man-db's daily job catches up. apt-get runs the second hook after a
+    /// failure too.
+    static final List<String> SKIP_MANUAL_INDEX = List.of(
+            "-o",
+            "DPkg::Pre-Invoke::=mv %1$s %1$s.carrel 2>/dev/null || true".formatted(MANUAL_INDEX_FLAG),
+            "-o",
+            "DPkg::Post-Invoke::=mv %1$s.carrel %1$s 2>/dev/null || true".formatted(MANUAL_INDEX_FLAG));
 
     private final Tools tools;
     private final Consumer<String> output;
@@ -71,7 +82,10 @@ public final class SystemPackages {
         try {
             // Continue even if the update failed, because the existing package lists may be sufficient.
             if (!hasLists) hasLists = updateLists();
-            List<String> command = apt(INSTALL_LIMITS, "install");
+            List<String> command = apt(
+                    Stream.concat(INSTALL_LIMITS.stream(), SKIP_MANUAL_INDEX.stream())
+                            .toList(),
+                    "install");
             command.add("--no-install-recommends");
             command.addAll(packages);
             List<String> last = new ArrayList<>();
@@ -91,9 +105,9 @@ public final class SystemPackages {
         return false;
     }
 
-    private static List<String> apt(List<String> limits, String verb) {
+    private static List<String> apt(List<String> options, String verb) {
         List<String> command = new ArrayList<>(List.of("apt-get", "-q", "-y", "-o", "DPkg::Lock::Timeout=300"));
-        command.addAll(limits);
+        command.addAll(options);
         command.add(verb);
         return command;
     }

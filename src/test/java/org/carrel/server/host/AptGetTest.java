@@ -34,7 +34,8 @@ class AptGetTest {
         assertThat(ensure()).endsWith("status 0");
         String options = "-q -y -o DPkg::Lock::Timeout=300 -o Acquire::http::Timeout=";
         String update = options + "10 -o Acquire::Retries=0 update";
-        String install = options + "15 -o Acquire::Retries=1 install --no-install-recommends ";
+        String install = options + "15 -o Acquire::Retries=1 " + String.join(" ", SystemPackages.SKIP_MANUAL_INDEX)
+                + " install --no-install-recommends ";
         assertThat(Files.readAllLines(bin.resolve("calls")))
                 .containsExactly(update, update, install + "r-base-core r-cran-shiny", install + "r-cran-plumber");
     }
