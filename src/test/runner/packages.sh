@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154  # run.sh sets the options
+# shellcheck shell=sh disable=SC2154  # run.sh and src/build/lint/run set the options
 # The Debian packages that the tests use, and their installation.
 
 # first tier that needs it | package | command that succeeds if it is installed | what the tests use it for
@@ -23,6 +23,9 @@ default|shellcheck|have shellcheck|linting shell scripts
 default|rpm|have rpmbuild|building the .rpm package
 default|nodejs|have node|linting JavaScript
 default|npm|have npm|installing the JavaScript linters
+full|mypy|have mypy|checking the types of Python scripts
+full|libperl-critic-perl|have perlcritic|linting Perl scripts
+full|r-cran-lintr|has_r_package lintr|linting R scripts
 full|r-cran-rsconnect|has_r_package rsconnect|the publishing client for R
 full|r-cran-rsclient|has_r_package RSclient|the Rserve client for R
 full|libstatistics-r-io-perl|test -e /usr/share/perl5/Statistics/R/IO/Rserve.pm|the Rserve client for Perl
@@ -34,6 +37,7 @@ full|strace|have strace|counting the system calls of a request
 full|python3-pip|test -d /usr/lib/python3/dist-packages/pip|personal Python packages
 full|python3-venv|has_file /usr/lib/python3*/ensurepip|installing the workbench with pip
 full|python3-django|test -d /usr/lib/python3/dist-packages/django|a Python web app
+full|python3-werkzeug|test -d /usr/lib/python3/dist-packages/werkzeug|a published Python API
 full|openssh-client|have ssh|SSH from a session
 full|dropbear-bin|test -x /usr/sbin/dropbear|an SSH server
 full|postgresql|has_file /usr/lib/postgresql/*/bin/initdb|the shared usage ledger
@@ -77,7 +81,7 @@ need_packages_of() { # $1: default or full
     fi
 }
 
-# For a long scenario, which cannot run without its packages.
+# For a long scenario or a linter, which cannot run without its packages.
 need_packages() {
     missing=''
     for package; do
