@@ -15,7 +15,7 @@ import org.carrel.server.workbench.RKernel;
 import org.carrel.server.workbench.Workbench;
 import org.carrel.server.workbench.WorkbenchInstaller;
 
-/// Installs R and JupyterLab for the demo, and explains what is missing. A failure does not stop the demo, whose
+/// Installs R, JupyterLab and rsync for the demo, and explains what is missing. A failure does not stop the demo, whose
 /// built-in app needs neither.
 final class DemoSoftware {
     static final String MANUAL_INSTALL_COMMAND =
@@ -48,17 +48,17 @@ final class DemoSoftware {
     /// Installs what is missing, if that is allowed. The demo never updates a workbench, because a server may use it.
     void install() throws IOException, InterruptedException {
         if (!mayInstall) return;
-        BackgroundTask<Boolean> r = BackgroundTask.start("install-r", this::installR);
+        BackgroundTask<Boolean> apt = BackgroundTask.start("install-packages", this::installPackages);
         try {
             if (workbench.findLab().isEmpty()) workbench.installOrUpdate();
         } catch (IOException failed) {
             host.output().accept(String.valueOf(failed.getMessage()));
         }
-        if (r.result()) host.output().accept("R and its packages are installed");
+        if (apt.result()) host.output().accept("the packages from apt-get are installed");
     }
 
     /// @return whether packages were installed
-    private boolean installR() throws InterruptedException {
+    private boolean installPackages() throws InterruptedException {
         if (!host.packages().canInstall()) return false;
         List<String> packages = new ArrayList<>();
         if (!hasShiny()) {
@@ -67,16 +67,18 @@ final class DemoSoftware {
             packages.add("r-cran-plumber");
         }
         if (!hasRKernel() && (!tools.has("Rscript") || kernel.hasDebianR())) packages.add(RKernel.DEBIAN_PACKAGE);
+        // Without replicas, ada could not continue when her node is stopped.
+        if (!tools.has("rsync")) packages.add("rsync");
         if (packages.isEmpty()) return false;
         host.output()
                 .accept("installing " + String.join(", ", packages)
-                        + " with apt-get for the demo's apps (use --no-install to skip this)");
+                        + " with apt-get for the demo (use --no-install to skip this)");
         try {
             int status = host.packages().install(packages);
             if (status == 0) return true;
-            host.output().accept("could not install R: apt-get install failed with exit status " + status);
+            host.output().accept("could not install the packages: apt-get install failed with exit status " + status);
         } catch (IOException broken) {
-            host.output().accept("could not install R: " + broken.getMessage());
+            host.output().accept("could not install the packages: " + broken.getMessage());
         }
         return false;
     }

@@ -38,7 +38,7 @@ class DemoSoftwareTest {
     void installs_nothing_if_r_and_the_workbench_are_there() throws Exception {
         addWorkbench();
         add("usr/share/jupyter/kernels/ir/kernel.json");
-        FakeApt apt = new FakeApt(true, "Rscript", "apt-get");
+        FakeApt apt = new FakeApt(true, "Rscript", "apt-get", "rsync");
         apt.shiny = true;
         software(apt, true).install();
         assertThat(apt.commands).isEmpty();
@@ -46,11 +46,12 @@ class DemoSoftwareTest {
     }
 
     @Test
-    void installs_r_with_its_kernel_and_explains_why() throws Exception {
+    void installs_r_with_its_kernel_and_rsync_and_explains_why() throws Exception {
         addWorkbench();
         FakeApt apt = new FakeApt(true, "apt-get");
         software(apt, true).install();
-        assertThat(apt.packages()).containsExactly("r-base-core", "r-cran-shiny", "r-cran-plumber", "r-cran-irkernel");
+        assertThat(apt.packages())
+                .containsExactly("r-base-core", "r-cran-shiny", "r-cran-plumber", "r-cran-irkernel", "rsync");
         assertThat(messages.getFirst()).contains("with apt-get for the demo", "--no-install");
     }
 
@@ -58,7 +59,7 @@ class DemoSoftwareTest {
     void only_the_r_of_the_distribution_gets_its_kernel_from_apt() throws Exception {
         addWorkbench();
         add("usr/bin/R");
-        FakeApt apt = new FakeApt(true, "Rscript", "apt-get");
+        FakeApt apt = new FakeApt(true, "Rscript", "apt-get", "rsync");
         apt.shiny = true;
         software(apt, true).install();
         assertThat(apt.packages()).containsExactly("r-cran-irkernel");
@@ -78,7 +79,7 @@ class DemoSoftwareTest {
         apt.updateStatus = 100;
         software(apt, true).install();
         assertThat(apt.commands).hasSize(4);
-        assertThat(messages).endsWith("R and its packages are installed");
+        assertThat(messages).endsWith("the packages from apt-get are installed");
     }
 
     @Test
@@ -87,7 +88,7 @@ class DemoSoftwareTest {
         apt.installStatus = 100;
         software(apt, true).install();
         assertThat(String.join("\n", messages))
-                .contains("  E: no space left", "could not install R", "could not install Jupyter Notebook");
+                .contains("  E: no space left", "could not install the packages", "could not install Jupyter Notebook");
     }
 
     @Test
