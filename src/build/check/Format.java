@@ -13,6 +13,7 @@ import java.nio.file.Path;
 /// Usage: `java Format.java check|apply LIST`, where the file LIST names one source on each line. The exit status is 1
 /// if a source is left unformatted.
 final class Format {
+    private static final int MAX_COLUMNS = 120;
     private static final Formatter FORMATTER = Formatter.createFormatter(
             JavaFormatterOptions.builder().style(Style.PALANTIR).build());
 
@@ -32,6 +33,10 @@ final class Format {
             String formatted = FORMATTER.formatSource(
                     RemoveUnusedImports.removeUnusedImports(ImportOrderer.reorderImports(text, Style.PALANTIR)));
             if (text.equals(formatted)) return true;
+            if (text.lines().anyMatch(Format::isLongDocComment)) {
+                System.err.println(file + " has a /// comment beyond " + MAX_COLUMNS + " columns; wrap it by hand");
+                return false;
+            }
             if (apply) Files.writeString(file, formatted);
             else System.err.println(file + " is not formatted; run ./carrel format");
             return apply;
@@ -39,5 +44,10 @@ final class Format {
             System.err.println(file + ":" + invalid.getMessage());
             return false;
         }
+    }
+
+    /// The formatter would move the end of such a comment to a line without slashes, which does not compile.
+    private static boolean isLongDocComment(String line) {
+        return line.length() > MAX_COLUMNS && line.stripLeading().startsWith("///");
     }
 }

@@ -68,6 +68,8 @@ write main Other 'class Other {\n    String name() {\n        return null;\n    
 rejects 'NullAway fails the checks' '[NullAway]' check-sources --all
 write main Other 'class Other {\n    java.util.List raw = java.util.List.of();\n}'
 rejects 'a warning fails the checks' '[rawtypes]' check-sources --all
+write main Other "/// $(seq -s ' ' 60)\nclass Other {}"
+rejects 'a long doc comment is not broken apart' 'wrap it by hand' format
 write main Other 'class   Other {}'
 rejects 'an unformatted source fails the checks' 'Other.java is not formatted' check-sources --all
 ./carrel format >output 2>&1 || fail 'formatting succeeds'
