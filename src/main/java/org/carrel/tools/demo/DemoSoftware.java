@@ -15,8 +15,8 @@ import org.carrel.server.workbench.RKernel;
 import org.carrel.server.workbench.Workbench;
 import org.carrel.server.workbench.WorkbenchInstaller;
 
-/// Installs R, JupyterLab and rsync for the demo, and explains what is missing. A failure does not stop the demo, whose
-/// built-in app needs neither.
+/// Installs R, JupyterLab, rsync and nftables for the demo, and explains what is missing. A failure does not
+/// stop the demo, whose built-in app needs neither.
 final class DemoSoftware {
     static final String MANUAL_INSTALL_COMMAND =
             "apt-get install --no-install-recommends r-base-core r-cran-shiny " + RKernel.DEBIAN_PACKAGE;
@@ -69,6 +69,8 @@ final class DemoSoftware {
         if (!hasRKernel() && (!tools.has("Rscript") || kernel.hasDebianR())) packages.add(RKernel.DEBIAN_PACKAGE);
         // Without replicas, ada could not continue when her node is stopped.
         if (!tools.has("rsync")) packages.add("rsync");
+        // The nodes warn if they cannot keep the sessions' ports private.
+        if (!tools.has("nft")) packages.add("nftables");
         if (packages.isEmpty()) return false;
         host.output()
                 .accept("installing " + String.join(", ", packages)

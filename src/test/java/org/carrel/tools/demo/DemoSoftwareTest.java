@@ -38,7 +38,7 @@ class DemoSoftwareTest {
     void installs_nothing_if_r_and_the_workbench_are_there() throws Exception {
         addWorkbench();
         add("usr/share/jupyter/kernels/ir/kernel.json");
-        FakeApt apt = new FakeApt(true, "Rscript", "apt-get", "rsync");
+        FakeApt apt = new FakeApt(true, "Rscript", "apt-get", "rsync", "nft");
         apt.shiny = true;
         software(apt, true).install();
         assertThat(apt.commands).isEmpty();
@@ -46,12 +46,13 @@ class DemoSoftwareTest {
     }
 
     @Test
-    void installs_r_with_its_kernel_and_rsync_and_explains_why() throws Exception {
+    void installs_r_and_the_tools_of_a_cluster_and_explains_why() throws Exception {
         addWorkbench();
         FakeApt apt = new FakeApt(true, "apt-get");
         software(apt, true).install();
         assertThat(apt.packages())
-                .containsExactly("r-base-core", "r-cran-shiny", "r-cran-plumber", "r-cran-irkernel", "rsync");
+                .containsExactly(
+                        "r-base-core", "r-cran-shiny", "r-cran-plumber", "r-cran-irkernel", "rsync", "nftables");
         assertThat(messages.getFirst()).contains("with apt-get for the demo", "--no-install");
     }
 
@@ -59,7 +60,7 @@ class DemoSoftwareTest {
     void only_the_r_of_the_distribution_gets_its_kernel_from_apt() throws Exception {
         addWorkbench();
         add("usr/bin/R");
-        FakeApt apt = new FakeApt(true, "Rscript", "apt-get", "rsync");
+        FakeApt apt = new FakeApt(true, "Rscript", "apt-get", "rsync", "nft");
         apt.shiny = true;
         software(apt, true).install();
         assertThat(apt.packages()).containsExactly("r-cran-irkernel");
