@@ -287,7 +287,7 @@ class ArchitectureTest {
                 "UserProgram", "streams files of any size, and ends the program when the transfer ends",
                 "LocalCgroupWriter", "must not kill its script, which restores a session's limits",
                 "UpgradeCommand", "starts the next Carrel",
-                "DemoNodes", "starts other nodes",
+                "SupervisedNode", "starts the demo's other nodes",
                 "CrashRecoveryDemo", "starts a node",
                 "InsideTraining", "talks to the program while it runs");
         assertThat(callersOf(".*/ChildProgram[.]start")).hasSameElementsAs(reasons.keySet());

@@ -23,6 +23,13 @@ public final class FeatureSet implements Iterable<Feature> {
         this.features = List.of(features);
     }
 
+    /// Returns these features, followed by one that only some commands use.
+    public FeatureSet with(Feature last) {
+        List<Feature> all = new ArrayList<>(features);
+        all.add(last);
+        return new FeatureSet(all.toArray(Feature[]::new));
+    }
+
     @Override
     public Iterator<Feature> iterator() {
         return features.iterator();

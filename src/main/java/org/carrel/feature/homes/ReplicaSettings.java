@@ -41,6 +41,10 @@ public final class ReplicaSettings {
             .help("The minimum free disk space, as a percentage from {range}. If less space is free, this node"
                     + " does not accept replicas of home directories or save earlier versions.");
 
+    /// The demo waits for a replica before it stops a node, and must also work on a laptop with a nearly full disk.
+    private static final ReplicaLimits DEMO_CLUSTER =
+            new ReplicaLimits(Duration.ofSeconds(4), ReplicaLimits.DEFAULT.bytesPerSecond(), 1);
+
     /// The value is empty if this node neither sends nor stores replicas.
     public static final SettingsSection<Optional<ReplicaLimits>> SECTION =
             new SettingsSection<>(CoreKeys.HOMES.withOnly(REPLICAS)) {
@@ -54,6 +58,13 @@ public final class ReplicaSettings {
                     int freePercent = replicas.get(FREE_PERCENT);
                     replicas.rejectUnknownKeys();
                     return every.map(it -> new ReplicaLimits(it, bytesPerSecond, freePercent));
+                }
+
+                @Override
+                public Settings addToDemo(Settings demo, boolean isFirstNode) {
+                    return demo.cluster().peers().isEmpty()
+                            ? super.addToDemo(demo, isFirstNode)
+                            : demo.with(this, Optional.of(DEMO_CLUSTER));
                 }
 
                 @Override

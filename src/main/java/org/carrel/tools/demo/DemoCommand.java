@@ -1,38 +1,27 @@
 package org.carrel.tools.demo;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.carrel.auth.file.PasswordHash;
-import org.carrel.auth.file.UsersFileContent;
 import org.carrel.base.BackgroundTask;
-import org.carrel.base.Threads;
-import org.carrel.base.file.FileModes;
 import org.carrel.base.file.TextFile;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.logging.Logging;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.trust.ClusterName;
 import org.carrel.config.Configuration;
 import org.carrel.config.DefaultPaths;
 import org.carrel.config.MachineSize;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.App;
-import org.carrel.domain.session.End;
-import org.carrel.domain.text.Message;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.RootPreloader;
-import org.carrel.server.Server;
 import org.carrel.server.host.CarrelInstallation;
 import org.carrel.server.host.Privileges;
 import org.carrel.server.host.SystemPackages;
@@ -55,7 +44,6 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  carrel demo --port 8080 --password open-sesame"})
 public final class DemoCommand implements Callable<Integer> {
-    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
     /// The minimum interval at which `--kill-us` kills Carrel. The interval leaves time to restart Carrel and
     /// inspect its sessions.
     private static final int MIN_KILL_INTERVAL_SECONDS = 3;
@@ -86,7 +74,9 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--install-only", hidden = true, description = "Install what the demo lacks, and exit.")
     private boolean installOnly;
 
-    @Option(names = "--no-samples", description = "Do not add the sample report, API and course.")
+    @Option(
+            names = "--no-samples",
+            description = "Do not add the sample report, API and course, or the card with things to try.")
     private boolean noSamples;
 
     @Option(
@@ -179,7 +169,7 @@ public final class DemoCommand implements Callable<Integer> {
             return usageError(String.valueOf(invalid.getMessage()));
         }
         BackgroundTask<PasswordHash> hash =
-                BackgroundTask.start("password-hash", () -> hashOf(secret, DemoSettings.usersFile(paths())));
+                BackgroundTask.start("password-hash", () -> DemoUsers.hashOf(secret, DemoSettings.usersFile(paths())));
         DemoSoftware software = software();
         software.install();
         Optional<RootPreloader> ahead = RootPreloader.start();
@@ -223,8 +213,14 @@ public final class DemoCommand implements Callable<Integer> {
                         SystemPackages.machine(_ -> {}),
                         !noInstall,
                         DemoCommand::print));
-        Demo lifecycle = new Demo(demo, me, rserve, hash, from.hasPredecessor(), others, uids, log, samples);
-        return new ServerProcess(features, ahead, demo.settings(), configuration, kinds, lifecycle)
+        Optional<DemoCard> card = me.isFirst() && !noSamples
+                ? Optional.of(
+                        new DemoCard(me, others, SystemPackages.machine(_ -> {}).has("rsync")))
+                : Optional.empty();
+        DemoLifecycle lifecycle =
+                new DemoLifecycle(demo, me, rserve, hash, from.hasPredecessor(), others, uids, log, samples, card);
+        FeatureSet withCard = card.map(features::with).orElse(features);
+        return new ServerProcess(withCard, ahead, demo.settings(), configuration, kinds, lifecycle)
                 .run(takeOverOptions.describeProcess(), from, warmUp);
     }
 
@@ -316,120 +312,12 @@ public final class DemoCommand implements Callable<Integer> {
         return demo.rserve().flatMap(kinds::findProblem).map(reason -> reason + ". The demo continues without Rserve");
     }
 
-    public static void writeUsers(DemoSettings demo, PasswordHash hash) throws IOException {
-        List<String> lines = demo.accounts().stream()
-                .map(account -> UsersFileContent.line(account.user(), hash, account.groups()))
-                .toList();
-        Path file = demo.settings().signIn().usersFile();
-        Files.createDirectories(file.getParent());
-        Files.deleteIfExists(file);
-        Files.createFile(file, FileModes.of("rw-r-----"));
-        Files.write(file, lines, StandardCharsets.UTF_8);
-    }
-
-    /// Returns a hash of the password. If the users file already contains a matching hash, returns that hash.
-    /// Hashing again would use a new salt, and a changed hash signs the users out.
-    private static PasswordHash hashOf(String password, Path file) throws IOException {
-        if (!Files.isReadable(file)) return PasswordHash.of(password);
-        return UsersFileContent.parse(Files.readString(file)).entries().values().stream()
-                .map(UsersFileContent.Entry::hash)
-                .distinct()
-                .filter(hash -> hash.matches(password))
-                .findFirst()
-                .orElseGet(() -> PasswordHash.of(password));
-    }
-
     private static int usageError(String reason) {
         System.err.println("carrel: " + reason);
         return 2;
     }
 
-    private static void print(String line) {
+    static void print(String line) {
         System.out.println("carrel: " + line);
-    }
-
-    /// The demo's lifecycle hooks. They write the users file before startup, print the address and the accounts
-    /// after startup, and stop all sessions at shutdown.
-    /// @param hotRestart whether this is a hot restart, which keeps the existing passwords so that users stay
-    ///     signed in
-    /// @param uids the path of the UID assignments, which all nodes share because they run on one machine
-    /// @param log the log file, or empty if the log is written to the terminal
-    private record Demo(
-            DemoSettings demo,
-            DemoNode me,
-            DemoRserve rserve,
-            BackgroundTask<PasswordHash> hash,
-            boolean hotRestart,
-            DemoNodes others,
-            Path uids,
-            Optional<Path> log,
-            Optional<DemoSamples> samples)
-            implements ServerProcess.Lifecycle {
-        @Override
-        public Path uids(Settings settings) {
-            return uids;
-        }
-
-        @Override
-        public void opening() throws IOException, InterruptedException {
-            if (!me.isFirst()) return;
-            if (!hotRestart || !Files.exists(demo.settings().signIn().usersFile())) writeUsers(demo, hash.result());
-            Path key = demo.settings().cluster().key();
-            if (me.nodeCount() > 1 && !Files.exists(key))
-                ClusterKey.create(key, new ClusterName("demo"), Instant.now());
-            others.start();
-        }
-
-        @Override
-        public void opened(Server server) {
-            if (!me.isFirst()) {
-                System.out.println("Node " + me.name() + " is at " + server.portalAddress());
-                DemoNodes.exitWithFirstNode(me, server.port());
-                return;
-            }
-            System.out.println(String.join("\n", summary(server)));
-            ServerAddress address = new ServerAddress.Web(false, "localhost", server.port());
-            samples.ifPresent(it -> Threads.start("demo-samples", () -> it.addTo(address, demo.password())));
-        }
-
-        /// Returns the lines to print when the demo is ready. The address and the accounts matter most to a new
-        /// user, so they appear at the bottom, where they are easiest to see.
-        private List<String> summary(Server server) {
-            List<String> lines = new ArrayList<>(
-                    List.of("carrel: the demo is ready. Press Ctrl-C to stop it and its sessions.", ""));
-            log.ifPresent(file -> lines.add("  Log            " + file));
-            List<String> nodes = others.summaryLines();
-            for (int i = 0; i < nodes.size(); i++)
-                lines.add((i == 0 ? "  Other nodes    " : " ".repeat(17)) + nodes.get(i));
-            if (!nodes.isEmpty())
-                lines.add("  Test failover  kill one of these processes with kill -9 and watch "
-                        + server.portalAddress() + "cluster");
-            if (demo.rserve().isPresent()) rserve.summaryLines(me.nodeCount()).forEach(line -> lines.add("  " + line));
-            samples.ifPresent(it -> lines.add("  Samples        " + it.summary()));
-            lines.add("  Add an app     copy a directory that contains an app.R into "
-                    + demo.settings().storage().appsDirectory());
-            lines.add("");
-            lines.add("  Carrel is at   " + server.portalAddress());
-            lines.add("  Sign in as     "
-                    + demo.accounts().stream()
-                            .map(account -> account.user().toString())
-                            .collect(Collectors.joining(", ")));
-            lines.add("  Password       " + demo.password());
-            return lines;
-        }
-
-        @Override
-        public void closing(Server server) throws InterruptedException {
-            System.out.println("carrel: stopping the demo's sessions");
-            int left = server.agent()
-                    .stopAll(
-                            new End.Stopped(Message.of("end.demo", "stopped by the end of the demo")),
-                            SHUTDOWN_TIMEOUT);
-            others.stop();
-            if (left > 0)
-                System.out.println(
-                        "carrel: " + left + " sessions are still running after " + SHUTDOWN_TIMEOUT.toSeconds()
-                                + " seconds. Carrel will resume managing these sessions the next time the demo starts");
-        }
     }
 }

@@ -1,22 +1,17 @@
 package org.carrel.tools.demo;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
-import org.carrel.base.child.ChildProgram;
 import org.carrel.server.host.CarrelInstallation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,28 +22,19 @@ import org.slf4j.LoggerFactory;
 /// a new process takes over as the first node, they keep running.
 final class DemoNodes {
     private static final Logger log = LoggerFactory.getLogger(DemoNodes.class);
-    /// The additional nodes are started with setsid, so that Ctrl-C reaches only the first node.
-    private static final Path SETSID = Path.of("/usr/bin/setsid");
-
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(25);
+    private static final Duration SHUTDOWN_POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     /// An additional node exits after this many consecutive health checks of the first node have failed. The limit
     /// gives a slow machine enough time to restart a first node that was killed.
     private static final int MAX_FAILED_POLLS = 15;
-    /// A process that was ended by a signal exits with this status plus the signal's number.
-    private static final int SIGNALED = 128;
-
-    /// The process of a demo node other than the first.
-    /// @param logFile the node's log file. Dropping root privileges changes the default directories, so the path is
-    ///     resolved beforehand
-    private record NodeProcess(DemoNode node, Process process, Path logFile) {}
 
     private final List<DemoNode> nodes;
     private final int firstPort;
     private final List<String> arguments;
     private final String password;
     private final Function<DemoNode, Path> state;
-    private final List<NodeProcess> started = new ArrayList<>();
+    private final List<SupervisedNode> started = new CopyOnWriteArrayList<>();
 
     /// @param arguments the command-line arguments shared by all nodes
     /// @param state returns a node's state directory, which also contains the node's log file
@@ -68,63 +54,66 @@ final class DemoNodes {
     /// Starts the nodes with this process's original privileges. Each node drops root privileges itself.
     void start() throws IOException {
         for (DemoNode node : nodes) {
-            List<String> command = new ArrayList<>();
-            if (Files.isExecutable(SETSID)) command.add(SETSID.toString());
-            command.addAll(CarrelInstallation.command());
+            List<String> command = new ArrayList<>(CarrelInstallation.command());
             command.addAll(arguments);
             command.addAll(List.of("--password", "-", "--node", Integer.toString(node.number())));
             command.addAll(List.of("--port", Integer.toString(node.port(firstPort))));
             // Take over any node left behind by a killed demo, so that its sessions stop together with this demo.
             command.add("--take-over");
-            Path logFile = logFile(state.apply(node));
-            Files.createDirectories(logFile.getParent());
-            Process process = ChildProgram.of(command)
-                    .input(password + "\n")
-                    .mergeErrors()
-                    .output(Redirect.appendTo(logFile.toFile()))
-                    .start();
-            NodeProcess other = new NodeProcess(node, process, logFile);
-            started.add(other);
-            process.onExit().thenRun(() -> reportFailure(other));
+            started.add(SupervisedNode.launch(node, command, password, logFile(state.apply(node))));
         }
     }
 
-    /// Reports a node that exited with an error. A node that was stopped, killed or replaced is not reported.
-    private static void reportFailure(NodeProcess other) {
-        int status = other.process().exitValue();
-        if (status == 0 || status > SIGNALED) return;
-        System.out.println("carrel: node " + other.node().name() + " exited with status " + status + "; its log is in "
-                + other.logFile());
-        try (Stream<String> lines = Files.lines(other.logFile())) {
-            lines.reduce((_, later) -> later).ifPresent(last -> System.out.println("  " + last));
-        } catch (IOException | UncheckedIOException unreadable) {
-            log.warn("could not read the log of a demo node file={} cause={}", other.logFile(), unreadable.toString());
-        }
+    /// Returns the nodes that this process has started.
+    List<SupervisedNode> children() {
+        return List.copyOf(started);
     }
 
-    /// Returns a human-readable line for each node.
+    /// Returns a human-readable line for each running node.
     List<String> summaryLines() {
         return started.stream()
-                .map(other -> other.node().name() + " at http://localhost:"
-                        + other.node().port(firstPort) + "/, process "
-                        + other.process().pid() + ", log in " + other.logFile())
+                .flatMap(other -> other.process().stream()
+                        .map(process -> other.node().name() + " at http://localhost:" + portOf(other) + "/, process "
+                                + process.pid() + ", log in " + other.logFile()))
                 .toList();
     }
 
     /// Asks the nodes to stop together with their sessions, and waits up to `SHUTDOWN_TIMEOUT`.
     void stop() throws InterruptedException {
-        started.forEach(other -> other.process().destroy());
+        List<SupervisedNode> toSignal = new ArrayList<>(started);
+        toSignal.forEach(DemoNodes::restartIfKilled);
+        toSignal.forEach(SupervisedNode::releaseSupervisor);
         long deadline = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
-        for (NodeProcess other : started)
-            if (!other.process().waitFor(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS))
-                System.out.println("carrel: node " + other.node().name() + " has not stopped yet; its process ID is "
-                        + other.process().pid());
+        while (started.stream().anyMatch(SupervisedNode::isRunning) && System.nanoTime() < deadline) {
+            // A node that is still starting would exit without stopping its sessions.
+            toSignal.removeIf(other -> isLive(portOf(other)) && other.terminate());
+            Thread.sleep(SHUTDOWN_POLL_INTERVAL);
+        }
+        toSignal.forEach(SupervisedNode::terminate);
+        for (SupervisedNode other : started)
+            other.process()
+                    .ifPresent(process -> System.out.println("carrel: node "
+                            + other.node().name() + " has not stopped yet; its process ID is " + process.pid()));
+    }
+
+    /// The sessions of a killed node are still running, and only that node can stop them.
+    private static void restartIfKilled(SupervisedNode other) {
+        try {
+            if (other.wasKilled()) other.restart();
+        } catch (IOException failed) {
+            System.out.println("carrel: could not start node " + other.node().name() + " to stop its sessions ("
+                    + failed.getMessage() + "). Start and stop the demo again");
+        }
+    }
+
+    private int portOf(SupervisedNode other) {
+        return other.node().port(firstPort);
     }
 
     /// Makes this process exit once the first node has stopped permanently. Only the additional nodes call this
     /// method.
     static void exitWithFirstNode(DemoNode me, int port) {
-        URI first = URI.create("http://127.0.0.1:" + (port - me.number() + 1) + "/health/live");
+        int first = port - me.number() + 1;
         AtomicInteger failures = new AtomicInteger();
         Trigger pause = Trigger.pause(POLL_INTERVAL);
         Loop.of("first-node", POLL_INTERVAL, () -> {
@@ -138,7 +127,8 @@ final class DemoNodes {
                 .startAfter(pause);
     }
 
-    private static boolean isLive(URI address) {
+    private static boolean isLive(int port) {
+        URI address = URI.create("http://127.0.0.1:" + port + "/health/live");
         try {
             HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
             connection.setConnectTimeout((int) POLL_INTERVAL.toMillis());

@@ -49,6 +49,7 @@ import org.carrel.server.Server;
 import org.carrel.tools.demo.DemoCommand;
 import org.carrel.tools.demo.DemoNode;
 import org.carrel.tools.demo.DemoSettings;
+import org.carrel.tools.demo.DemoUsers;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -200,7 +201,7 @@ public final class WarmCommand implements Callable<Integer> {
         Settings settings = withTrainingAddresses(
                 DemoCommand.withRunnableApps(defaults.settings().withDocker(noEngine), kinds), node);
         DemoSettings demo = new DemoSettings(settings, defaults.password());
-        DemoCommand.writeUsers(demo, PasswordHash.of(PASSWORD));
+        DemoUsers.write(demo, PasswordHash.of(PASSWORD), List.of());
         Configuration configuration = demo.configuration(features.schema(), machineSize);
         try (PrivilegedStartup oneUid = PrivilegedStartup.ofOneUid(settings);
                 Server server = new Server(features, settings, configuration, kinds, oneUid, key, List.of())) {

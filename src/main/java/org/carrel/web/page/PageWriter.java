@@ -53,6 +53,12 @@ public final class PageWriter {
         this.bundles = files.bundles();
     }
 
+    /// Adds a script to a page of this server only. A script that every server loads needs no call; see
+    /// [WebResources#withFeatureScripts].
+    public void addScript(String page, String script) {
+        files.addScript(page, script);
+    }
+
     String title() {
         return branding.branding().name();
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.GZIPOutputStream;
 import org.carrel.base.Digests;
 import org.carrel.base.http.Answer;
@@ -44,7 +45,7 @@ final class StaticFiles {
 
     private StaticFiles(Map<String, WebFile> files, Map<String, String> templates) {
         this.files = Map.copyOf(files);
-        this.templates = Map.copyOf(templates);
+        this.templates = new ConcurrentHashMap<>(templates);
     }
 
     static StaticFiles load() {
@@ -69,6 +70,10 @@ final class StaticFiles {
             throw new UncheckedIOException("could not read Carrel's built-in web files", unreadable);
         }
         return new StaticFiles(files, templates);
+    }
+
+    void addScript(String page, String script) {
+        templates.computeIfPresent(page, (_, html) -> WebResources.withScript(html, script));
     }
 
     Optional<String> template(String page) {

@@ -73,13 +73,15 @@ public final class WebResources {
     /// @param names the names of all web files
     public static String withFeatureScripts(String page, String html, Collection<String> names) {
         String prefix = page + ".";
-        StringBuilder scripts = new StringBuilder();
+        String extended = html;
         for (String name : names)
             if (name.startsWith(prefix) && name.substring(prefix.length()).endsWith(".js"))
-                scripts.append("<script type=\"module\" src=\"/web/")
-                        .append(name)
-                        .append("\"></script>");
-        return html.replace("</head>", scripts.append("</head>"));
+                extended = withScript(extended, name);
+        return extended;
+    }
+
+    static String withScript(String html, String name) {
+        return html.replace("</head>", "<script type=\"module\" src=\"/web/" + name + "\"></script></head>");
     }
 
     static Map<String, byte[]> read(JarFile jar) throws IOException {
