@@ -4,9 +4,9 @@ import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, say, toast } from "./frame.js";
 import { warmHint } from "./gauges.js";
 import { isSilentMachine, stateOf } from "./node.js";
-import { nodeCard } from "./nodecard.js";
+import { nodeCards } from "./nodecards.js";
 import { follow } from "./stream.js";
-import { at, has, n, t } from "./words.js";
+import { at, has, t } from "./words.js";
 
 const POINTS = 60;
 const EVENTS_SHOWN = 100;
@@ -16,24 +16,23 @@ const main = frame({ me });
 const online = connection(main);
 nameTab(t("cluster.title"));
 
-const box = h("ul.nodes");
-const count = h("p.soft");
+const histories = new Map();
+const cards = nodeCards(me, histories, load);
 const hint = h("p.hint");
 const incomplete = h("p.sheet.attention", { hidden: true });
 const timeline = h("ol.timeline");
 main.append(
-  h("div.section-head", {}, h("h1", {}, t("cluster.title")), count),
+  h("div.section-head", {}, h("h1", {}, t("cluster.title")), cards.summary),
   incomplete,
-  h("section", { "aria-label": t("cluster.title") }, box, hint),
+  h("section", { "aria-label": t("cluster.title") }, cards.list, cards.legend, hint),
   h("section", { "aria-labelledby": "timeline" }, h("h2", { id: "timeline" }, t("cluster.timeline")), timeline),
 );
 
 const nodes = new Map();
-const histories = new Map();
 let events = [];
 let later = 0;
 
-follow("/api/v1/events", {
+follow(cards.events, {
   open: () => {
     online(true);
     load();
@@ -89,7 +88,7 @@ function remember(node) {
   for (const [list, value] of [
     [history.cpu, node.cpuPercent],
     [history.load, node.load1],
-    [history.phi, node.phi],
+    [history.phi, node.phi ?? node.reportedPhi],
   ]) {
     if (value == null) continue;
     list.push(value);
@@ -105,8 +104,7 @@ function happening(event) {
 
 function show() {
   const all = [...nodes.values()].sort((a, b) => a.name.localeCompare(b.name, undefined, { numeric: true }));
-  fill(box, ...all.map((node) => nodeCard(node, { history: histories.get(node.name), mayDrain: me.admin, drained: load })));
+  cards.show(all);
   fill(hint, warmHint(all));
-  fill(count, n("cluster.count", all.length));
   fill(timeline, ...events.map(happening));
 }

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// @param sleepingSessions how many of the `sessions` sleep. They do not count toward `maxSessions`
 /// @param reclaimableMemoryBytes the part of `committedMemoryBytes` that the node can free by putting idle
 ///     sessions to sleep; absent unless the node reserves memory by measured use
+/// @param reportedPhi the highest suspicion level that the remote nodes report for this node; absent if none reports
+///     one, or if `phi` is present
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeInfo(
         String name,
@@ -70,4 +72,5 @@ public record NodeInfo(
         @Nullable String engine,
         @Nullable Integer revision,
         @Nullable Integer sleepingSessions,
-        @Nullable Long reclaimableMemoryBytes) {}
+        @Nullable Long reclaimableMemoryBytes,
+        @Nullable Double reportedPhi) {}

@@ -10,6 +10,7 @@ import org.carrel.base.audit.Audit;
 import org.carrel.cluster.AuditTrail;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.cluster.view.ViewFollower;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -125,6 +126,7 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
         Audit audit = node.audit;
         NodeMapper mapper = new NodeMapper(
                 new NodeMapper.LocalProperties(
+                        node.identity.map(NodeIdentity::id),
                         () -> ClusterMembership.roleNames(cluster.roles()),
                         node.settings.node().labels(),
                         () -> ClusterMembership.startableApps(node.apps.nodeCatalog())),

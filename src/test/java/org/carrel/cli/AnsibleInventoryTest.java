@@ -119,6 +119,7 @@ class AnsibleInventoryTest {
                 null,
                 null,
                 0,
+                null,
                 null);
     }
 }

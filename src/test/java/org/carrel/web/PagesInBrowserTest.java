@@ -564,6 +564,7 @@ class PagesInBrowserTest {
         open("/cluster");
         assertThat(page.locator(".node")).containsText("n1 is not responding.");
         assertThat(page.locator(".node .gauges")).hasCount(0);
+        assertThat(page.locator(".node")).containsText("6 sessions are affected.");
         assertThat(page.locator(".tags")).isHidden();
         page.getByLabel("Details: n1").press("Enter");
         assertThat(page.locator(".tags")).isVisible();

@@ -482,6 +482,7 @@ final class PortalSampleData {
                 null,
                 null,
                 0,
+                null,
                 null));
     }
 

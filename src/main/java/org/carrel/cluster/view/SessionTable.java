@@ -27,6 +27,7 @@ public final class SessionTable extends AbstractMap<SessionId, Session> {
     private final Index<Owner> byOwner;
     private final Index<SessionKey> byKey;
     private final Index<Owner.Role> byRole;
+    private @Nullable Map<SessionId, Session> newest;
 
     private record Index<K>(HashTrie<K, HashTrie<SessionId, Session>> groups) {
         Index() {
@@ -121,6 +122,13 @@ public final class SessionTable extends AbstractMap<SessionId, Session> {
     /// Returns the replicas of services and the processes of published APIs.
     public Stream<Session> services() {
         return byRole.of(Owner.Role.SERVICE).values().stream();
+    }
+
+    /// Returns the [NewestSessions] of all nodes. The first call reads the whole table, and all readers share its
+    /// result.
+    public synchronized Map<SessionId, Session> newest() {
+        if (newest == null) newest = NewestSessions.among(values());
+        return newest;
     }
 
     /// Returns the keys of a node's live sessions without copying them. Looking up a key is cheap, but counting or

@@ -69,6 +69,7 @@ public final class EventResources {
                                 "all",
                                 Route.Parameter.Type.BOOLEAN,
                                 "include the sessions of all users (administrators only)")
+                        .parameter("newest", Route.Parameter.Type.BOOLEAN, SessionSelection.NEWEST_HELP)
                         .fails(429, "too many event streams are open")
                         .handledBy(this::streamAll));
     }
@@ -86,12 +87,13 @@ public final class EventResources {
 
     private Answer streamAll(ApiCall apiCall) {
         boolean all = apiCall.flag("all");
+        boolean onlyNewest = apiCall.flag("newest");
         PortalAddress portal = mapper.portalOf(apiCall.request());
         return eventStreams.open(apiCall, caller -> {
-            boolean includesAllUsers = all && caller.isAdmin();
+            SessionSelection selection = SessionSelection.of(all && caller.isAdmin(), onlyNewest);
             Banners shown = banners.forUser(caller.user());
-            PortalChanges changes = new PortalChanges(
-                    mapper, nodes, shown, new Viewer(caller, portal), includesAllUsers, apiCall.users());
+            PortalChanges changes =
+                    new PortalChanges(mapper, nodes, shown, new Viewer(caller, portal), selection, apiCall.users());
             Feed<View> followed = caller.isAdmin() ? views.follow() : views.follow(caller.user());
             return new ChangeFeed(new BannerAwareViewFeed(followed, shown), changes::newEvents, _ -> false);
         });

@@ -16,6 +16,7 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Metadata;
@@ -30,12 +31,16 @@ public final class NodeMapper {
     /// rarely changes between them.
     private volatile Map<NodeName, CachedInfo> cache = Map.of();
 
+    private volatile ReportedPhi lastReported = ReportedPhi.NONE;
+
     private record CachedInfo(OtherNode node, WarmLoad warm, NodeInfo info) {}
 
     /// The properties of this node that its agent does not report.
+    /// @param id empty if the node is not part of a cluster
     /// @param roles the roles in this node's certificate
     /// @param apps the apps that can currently be started on this node
-    public record LocalProperties(Supplier<Set<String>> roles, Map<String, String> labels, Supplier<Set<AppId>> apps) {}
+    public record LocalProperties(
+            Optional<NodeId> id, Supplier<Set<String>> roles, Map<String, String> labels, Supplier<Set<AppId>> apps) {}
 
     public NodeMapper(LocalProperties local) {
         this(local, ActiveRevisions.NONE);
@@ -49,9 +54,10 @@ public final class NodeMapper {
     /// Returns all nodes, starting with the local node.
     List<NodeInfo> all(View view) {
         Map<NodeName, WarmLoad> warm = WarmLoad.byNode(view);
+        ReportedPhi reported = reportedIn(view);
         List<NodeInfo> all = new ArrayList<>();
         for (NodeFacts it : view.nodes())
-            all.add(toInfo(it, it.draining(), warm.getOrDefault(it.name(), WarmLoad.NONE)));
+            all.add(toInfo(it, it.draining(), warm.getOrDefault(it.name(), WarmLoad.NONE), reported));
         Map<NodeName, CachedInfo> next = new HashMap<>();
         for (OtherNode other : view.others().values()) {
             WarmLoad nodeWarmLoad = warm.getOrDefault(other.name(), WarmLoad.NONE);
@@ -59,8 +65,9 @@ public final class NodeMapper {
             if (known == null
                     || known.node != other
                     || !known.warm.equals(nodeWarmLoad)
+                    || !Optional.ofNullable(known.info.reportedPhi()).equals(reportedPhiOf(other, reported))
                     || !Optional.ofNullable(known.info.revision()).equals(revisions.numberOf(Optional.of(other.id()))))
-                known = new CachedInfo(other, nodeWarmLoad, toInfo(other, nodeWarmLoad));
+                known = new CachedInfo(other, nodeWarmLoad, toInfo(other, nodeWarmLoad, reported));
             next.put(other.name(), known);
             all.add(known.info);
         }
@@ -68,12 +75,23 @@ public final class NodeMapper {
         return all;
     }
 
-    /// @param draining the drain state that was just set, which `facts` may not reflect yet
-    NodeInfo toInfo(NodeFacts facts, boolean draining, View view) {
-        return toInfo(facts, draining, WarmLoad.of(facts.name(), view));
+    private ReportedPhi reportedIn(View view) {
+        ReportedPhi reported = lastReported.updatedTo(view);
+        lastReported = reported;
+        return reported;
     }
 
-    private NodeInfo toInfo(NodeFacts facts, boolean draining, WarmLoad warm) {
+    /// This node's own measurement is more recent than any report.
+    private static Optional<Double> reportedPhiOf(OtherNode node, ReportedPhi reported) {
+        return node.phi().isPresent() ? Optional.empty() : reported.of(node.id());
+    }
+
+    /// @param draining the drain state that was just set, which `facts` may not reflect yet
+    NodeInfo toInfo(NodeFacts facts, boolean draining, View view) {
+        return toInfo(facts, draining, WarmLoad.of(facts.name(), view), reportedIn(view));
+    }
+
+    private NodeInfo toInfo(NodeFacts facts, boolean draining, WarmLoad warm, ReportedPhi reported) {
         return info(
                 facts,
                 warm,
@@ -82,15 +100,16 @@ public final class NodeMapper {
                 local.labels(),
                 local.apps().get(),
                 null,
-                revisions.numberOf(Optional.empty()));
+                revisions.numberOf(Optional.empty()),
+                local.id().flatMap(reported::of));
     }
 
     /// Describes another node from its latest report. If the node has not reported yet, only its name is known.
     NodeInfo toInfo(OtherNode node, View view) {
-        return toInfo(node, WarmLoad.of(node.name(), view));
+        return toInfo(node, WarmLoad.of(node.name(), view), reportedIn(view));
     }
 
-    private NodeInfo toInfo(OtherNode node, WarmLoad warm) {
+    private NodeInfo toInfo(OtherNode node, WarmLoad warm, ReportedPhi reported) {
         Optional<OtherNode.Hint> hint = node.hint();
         return info(
                 hint.map(OtherNode.Hint::facts).orElseGet(() -> emptyFacts(node.name())),
@@ -100,7 +119,8 @@ public final class NodeMapper {
                 hint.map(OtherNode.Hint::labels).orElse(Map.of()),
                 hint.map(OtherNode.Hint::apps).orElse(Set.of()),
                 node,
-                revisions.numberOf(Optional.of(node.id())));
+                revisions.numberOf(Optional.of(node.id())),
+                reportedPhiOf(node, reported));
     }
 
     /// Describes a node of which only the name is known.
@@ -113,6 +133,7 @@ public final class NodeMapper {
                 Map.of(),
                 Set.of(),
                 null,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -124,7 +145,8 @@ public final class NodeMapper {
             Map<String, String> labels,
             Set<AppId> apps,
             @Nullable OtherNode other,
-            Optional<Integer> revision) {
+            Optional<Integer> revision,
+            Optional<Double> reportedPhi) {
         Optional<OtherNode> seen = Optional.ofNullable(other);
         Optional<OtherNode.Phi> phi = seen.flatMap(OtherNode::phi);
         boolean hasGpus = facts.capacity().total().gpus() > 0;
@@ -168,7 +190,8 @@ public final class NodeMapper {
                 facts.capacity().engine().orElse(null),
                 revision.orElse(null),
                 facts.asleep(),
-                facts.overcommit().map(it -> it.reclaimable().memoryBytes()).orElse(null));
+                facts.overcommit().map(it -> it.reclaimable().memoryBytes()).orElse(null),
+                reportedPhi.orElse(null));
     }
 
     private static NodeFacts emptyFacts(NodeName name) {

@@ -25,28 +25,26 @@ final class PortalChanges {
     private final NodeEvents nodes;
     private final Banners banners;
     private final Viewer viewer;
-    private final boolean includesAllUsers;
+    private final SessionSelection selection;
     private final UserStatuses users;
     private final Map<SessionId, Event> sentSessions = new HashMap<>();
     private List<NodeEvents.Entry> sentNodes = List.of();
     private Event sentNotices = new Event("notices", "");
     private View previousView = View.EMPTY;
 
-    /// @param includesAllUsers true to include the sessions of all users, false to include only the viewer's
-    ///     sessions
     PortalChanges(
             SessionMapper mapper,
             NodeEvents nodes,
             Banners banners,
             Viewer viewer,
-            boolean includesAllUsers,
+            SessionSelection selection,
             UserStatuses users) {
         this.users = users;
         this.mapper = mapper;
         this.nodes = nodes;
         this.banners = banners;
         this.viewer = viewer;
-        this.includesAllUsers = includesAllUsers;
+        this.selection = selection;
     }
 
     List<Event> newEvents(View view) {
@@ -54,10 +52,11 @@ final class PortalChanges {
         List<Event> gone = new ArrayList<>();
         addNodeEvents(view, events);
         Map<SessionId, Session> shown = visibleSessions(view);
-        for (SessionId id : affectedSessions(view)) {
+        for (SessionId id : affectedSessions(view, shown)) {
             Session session = shown.get(id);
             if (session != null
-                    && (includesAllUsers || AccessPolicy.owns(viewer.principal().user(), session, users))) {
+                    && (selection != SessionSelection.OWN
+                            || AccessPolicy.owns(viewer.principal().user(), session, users))) {
                 Event event = EventStreams.event("session", mapper.toInfo(session, view, viewer));
                 if (!event.equals(sentSessions.put(id, event))) events.add(event);
             } else if (sentSessions.remove(id) != null)
@@ -81,19 +80,18 @@ final class PortalChanges {
     }
 
     private Map<SessionId, Session> visibleSessions(View view) {
-        return includesAllUsers
-                ? view.sessions()
-                : view.table().ofOwner(viewer.principal().user());
+        return selection.in(view, viewer.principal().user());
     }
 
     /// Returns the sessions whose state or usage sample has changed since the previous view.
     ///
     /// The result also includes all sessions that have the same session key as a changed session. The changed
     /// session may have replaced them, which sets their `successor` field.
-    private Set<SessionId> affectedSessions(View view) {
-        Map<SessionId, Session> shown = visibleSessions(view);
-        Set<SessionId> touched =
-                new HashSet<>(includesAllUsers ? view.changedSince(previousView) : changedViewerSessions(view));
+    private Set<SessionId> affectedSessions(View view, Map<SessionId, Session> shown) {
+        Set<SessionId> touched = new HashSet<>(
+                selection == SessionSelection.ALL
+                        ? view.changedSince(previousView)
+                        : changedViewerSessions(view, shown));
         if (!view.hasSameNodeStates(previousView)) touched.addAll(shown.keySet());
         Set<SessionKey> keys = new HashSet<>();
         for (SessionId id : touched)
@@ -105,11 +103,9 @@ final class PortalChanges {
         return touched;
     }
 
-    private Set<SessionId> changedViewerSessions(View view) {
-        Set<SessionId> changed =
-                new HashSet<>(HashTrie.differingKeys(visibleSessions(previousView), visibleSessions(view)));
-        for (SessionId id : visibleSessions(view).keySet())
-            if (!view.sample(id).equals(previousView.sample(id))) changed.add(id);
+    private Set<SessionId> changedViewerSessions(View view, Map<SessionId, Session> shown) {
+        Set<SessionId> changed = new HashSet<>(HashTrie.differingKeys(visibleSessions(previousView), shown));
+        for (SessionId id : shown.keySet()) if (!view.sample(id).equals(previousView.sample(id))) changed.add(id);
         return changed;
     }
 }

@@ -86,6 +86,7 @@ public record SessionResources(
                                 "include the sessions of all users. Administrators can always use this option. App"
                                         + " managers can use it if the `app` parameter names an app that they manage."
                                         + " The owners of a published API get its processes")
+                        .parameter("newest", Type.BOOLEAN, SessionSelection.NEWEST_HELP)
                         .answersList(SessionInfo.class, "the sessions")
                         .handledBy(this::list),
                 Route.post(
@@ -188,7 +189,9 @@ public record SessionResources(
                 apiCall.caller().isAdmin() || AppResources.isManagedByCaller(apiCall, app, appCatalog);
         boolean includesAllUsers = maySeeOtherUsers && (apiCall.flag("all") || owner.isPresent());
         View view = views.current();
-        List<SessionInfo> found = view.sessions().values().stream()
+        SessionSelection candidates =
+                apiCall.flag("newest") ? SessionSelection.of(includesAllUsers, true) : SessionSelection.ALL;
+        List<SessionInfo> found = candidates.in(view, apiCall.caller().user()).values().stream()
                 .filter(session -> includesAllUsers
                         || apiCall.owns(session)
                         || (maySeeApiProcess(session, apiCall) && apiCall.flag("all")))

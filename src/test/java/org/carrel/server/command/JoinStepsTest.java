@@ -166,6 +166,7 @@ class JoinStepsTest {
                         null,
                         null,
                         0,
+                        null,
                         null)));
     }
 

@@ -106,6 +106,38 @@ class EventsTest {
     }
 
     @Test
+    void only_administrators_are_sent_the_newest_sessions_of_other_users() throws Exception {
+        String newest = ApiProtocol.EVENTS + "?all=true&newest=true";
+        try (Feed<Event> ofAda = follow(newest, "ada");
+                Feed<Event> ofRoot = follow(newest, "root", "admin")) {
+            fixture.start("ben", "faithful");
+            next(ofRoot, "node");
+            assertThat(next(ofRoot, "session").get("owner").asText()).isEqualTo("ben");
+            JsonNode node = next(ofAda, "node");
+            assertThat(node.get("sessions").asInt()).isEqualTo(1);
+            assertThat(node.toString()).doesNotContain("ben");
+            next(ofAda, "notices");
+            assertThat(ofAda.next(Duration.ZERO)).isEmpty();
+        }
+    }
+
+    @Test
+    void only_administrators_can_list_the_newest_sessions_of_other_users() throws Exception {
+        fixture.agent.capacity = 10;
+        for (String user : List.of("ada", "ben")) fixture.start(user, "faithful");
+        assertThat(ownersOfNewest("ada")).containsExactly("ada");
+        assertThat(ownersOfNewest("root", "admin")).containsExactlyInAnyOrder("ada", "ben");
+        for (int i = 0; i < 5; i++) fixture.start("u" + i, "faithful");
+        assertThat(ownersOfNewest("root", "admin")).hasSize(5);
+    }
+
+    private List<String> ownersOfNewest(String user, String... groups) throws Exception {
+        Answer.Whole list = fixture.send(
+                TestRequest.get(ApiProtocol.SESSIONS + "?all=true&newest=true").as(user, groups));
+        return Json.readTree(list.body()).findValuesAsText("owner");
+    }
+
+    @Test
     void an_open_stream_receives_a_notice_immediately() throws Exception {
         try (Feed<Event> events = follow(ApiProtocol.EVENTS, "ada")) {
             next(events, "node");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class NodeTimelineTest {
     private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
     private static final NodeMapper MAPPER =
-            new NodeMapper(new NodeMapper.LocalProperties(() -> Set.of("agent"), Map.of(), Set::of));
+            new NodeMapper(new NodeMapper.LocalProperties(Optional.empty(), () -> Set.of("agent"), Map.of(), Set::of));
 
     private Instant now = NOW;
     private final NodeTimeline nodeTimeline = new NodeTimeline(closedBoard(), MAPPER, () -> now);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Answer.Event;
@@ -19,6 +20,10 @@ import org.carrel.cluster.view.View;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.route.Addresses;
+import org.carrel.domain.session.PreloadedSessionKeys;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -46,7 +51,7 @@ class PortalChangesTest {
             Accounts.BY_NAME,
             _ -> Optional.empty());
     private final NodeEvents nodes =
-            new NodeEvents(new NodeMapper(new NodeMapper.LocalProperties(Set::of, Map.of(), () -> {
+            new NodeEvents(new NodeMapper(new NodeMapper.LocalProperties(Optional.empty(), Set::of, Map.of(), () -> {
                 localNodeMapped.incrementAndGet();
                 return Set.of();
             })));
@@ -54,7 +59,7 @@ class PortalChangesTest {
     @Test
     void only_the_changed_session_is_mapped_again() {
         SessionTable many = ManySessions.table(200);
-        PortalChanges page = page("admin", true);
+        PortalChanges page = page("admin", SessionSelection.ALL);
         page.newEvents(view(many, N2));
         sessionsMapped.set(0);
         assertThat(page.newEvents(view(many.with(ended(many.get(id(7)))).without(id(8)), N2)))
@@ -66,7 +71,8 @@ class PortalChangesTest {
     @Test
     void another_users_change_maps_no_session_and_maps_the_nodes_once_for_all_pages() {
         SessionTable many = ManySessions.table(200);
-        List<PortalChanges> pages = List.of(page("u1", false), page("u2", false), page("u3", false));
+        List<PortalChanges> pages = List.of(
+                page("u1", SessionSelection.OWN), page("u2", SessionSelection.OWN), page("u3", SessionSelection.OWN));
         for (PortalChanges page : pages)
             assertThat(page.newEvents(view(many, N2)))
                     .extracting(Event::name)
@@ -83,7 +89,7 @@ class PortalChangesTest {
     void a_session_is_resent_when_its_node_becomes_unreachable_or_it_gets_a_successor() {
         SessionTable one = SessionTable.EMPTY.with(live(1, "ada", "n2"));
         OtherNode unreachable = TestMembers.unreachable(2, FakeAgent.NOW);
-        PortalChanges page = page("ada", false);
+        PortalChanges page = page("ada", SessionSelection.OWN);
         page.newEvents(view(one, N2));
         assertThat(page.newEvents(view(one, unreachable)))
                 .extracting(Event::name)
@@ -94,10 +100,61 @@ class PortalChangesTest {
                 .allMatch(data -> data.contains(id(2).value()));
     }
 
-    private PortalChanges page(String user, boolean allUsers) {
+    @Test
+    void a_page_of_the_newest_sessions_maps_five_for_each_node_and_the_viewers_own() {
+        SessionTable many = ManySessions.table(500).with(live(600, "ben", "n2"));
+        List<Event> first = page("u7", SessionSelection.NEWEST).newEvents(view(many, N2));
+        assertThat(idsIn(first, "session")).containsExactlyInAnyOrderElementsOf(ids(7, 495, 496, 497, 498, 499, 600));
+        assertThat(sessionsMapped).hasValue(7);
+    }
+
+    @Test
+    void a_page_of_the_newest_sessions_follows_arrivals_and_departures_but_not_older_sessions() {
+        SessionTable many = ManySessions.table(500);
+        PortalChanges page = page("admin", SessionSelection.NEWEST);
+        page.newEvents(view(many, N2));
+        SessionTable withoutOld = many.with(ended(many.get(id(7))));
+        assertThat(page.newEvents(view(withoutOld, N2))).isEmpty();
+
+        Session arrival = live(500, "ben", "n1");
+        List<Event> arrived = page.newEvents(view(withoutOld.with(arrival), N2));
+        assertThat(idsIn(arrived, "session")).isEqualTo(ids(500));
+        assertThat(idsIn(arrived, "gone")).isEqualTo(ids(495));
+
+        List<Event> left = page.newEvents(view(withoutOld.with(ended(arrival)), N2));
+        assertThat(idsIn(left, "session")).isEqualTo(ids(495));
+        assertThat(idsIn(left, "gone")).isEqualTo(ids(500));
+    }
+
+    @Test
+    void all_pages_share_one_selection_of_the_newest_sessions() {
+        SessionTable many = ManySessions.table(500);
+        assertThat(many.newest()).hasSize(5).isSameAs(many.newest());
+    }
+
+    @Test
+    void a_warm_session_is_not_among_the_newest() {
+        Session user = live(1, "ada", "n1");
+        SessionKey warmKey = PreloadedSessionKeys.of(Owner.Role.WARM, user.app(), "ab", 1);
+        Session warm = new Session(id(2), warmKey, user.kind(), user.demand(), user.node(), user.since(), user.state());
+        assertThat(SessionTable.EMPTY.with(user).with(warm).newest()).containsOnlyKeys(id(1));
+    }
+
+    private static List<String> ids(int... numbers) {
+        return IntStream.of(numbers).mapToObj(it -> id(it).value()).toList();
+    }
+
+    private static List<String> idsIn(List<Event> events, String name) {
+        return events.stream()
+                .filter(it -> it.name().equals(name))
+                .map(it -> it.data().replaceFirst("^\\{\"id\":\"(\\w+)\".*", "$1"))
+                .toList();
+    }
+
+    private PortalChanges page(String user, SessionSelection selection) {
         Principal who = new Principal(new UserId(user), Set.of(), Set.of(Scope.USE));
         return new PortalChanges(
-                mapper, nodes, new FakeNotices(), new SessionMapper.Viewer(who, PORTAL), allUsers, UserStatuses.NONE);
+                mapper, nodes, new FakeNotices(), new SessionMapper.Viewer(who, PORTAL), selection, UserStatuses.NONE);
     }
 
     private static View view(SessionTable sessions, OtherNode other) {

@@ -196,7 +196,10 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                 Optional.empty());
         Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.of("localhost"));
         NodeMapper nodes = new NodeMapper(new NodeMapper.LocalProperties(
-                () -> Set.of("agent", "gateway"), Map.of("gpu", "no"), () -> Set.of(new AppId("faithful"))));
+                Optional.empty(),
+                () -> Set.of("agent", "gateway"),
+                Map.of("gpu", "no"),
+                () -> Set.of(new AppId("faithful"))));
         Reauthenticator reauthentication = new Reauthenticator(this, this, this);
         UsageResources ledger = new UsageResources(new SampleUsage(), () -> FakeAgent.NOW, ZoneOffset.UTC);
         UsageReports usage = question -> new UsageReports.Report(
