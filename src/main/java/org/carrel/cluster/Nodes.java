@@ -34,8 +34,19 @@ public interface Nodes {
     /// @param unreachable the nodes that are unreachable or absent, or did not respond in time, sorted by name
     record Responses<T>(Map<NodeName, T> answers, Set<NodeName> unreachable) {}
 
-    /// Queries all nodes in the view concurrently, except those that are unreachable.
+    default JoinWait joinWait() {
+        return JoinWait.NONE;
+    }
+
+    /// Queries all nodes concurrently, except those that are unreachable. In a cluster, this method first waits for
+    /// the nodes that are joining, so the responses may include nodes that `view` lacks.
+    /// @param view the current view
     default <T> Responses<T> all(View view, Duration timeout, Query<T> query) throws InterruptedException {
+        return listedIn(view, timeout, query);
+    }
+
+    /// Like [#all], but queries only the nodes in the view, and waits for no joining node.
+    default <T> Responses<T> listedIn(View view, Duration timeout, Query<T> query) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         Map<NodeName, T> answers = new LinkedHashMap<>();
         Set<NodeName> unreachable = new TreeSet<>(Comparator.comparing(NodeName::value));

@@ -20,12 +20,14 @@ import java.util.stream.Stream;
 import org.carrel.auth.identity.HandOverCodes;
 import org.carrel.base.Closer;
 import org.carrel.cluster.JoinTokens;
+import org.carrel.cluster.JoinWait;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.NodeRevocationService;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.PeerUrl;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.Probes;
+import org.carrel.cluster.WaitingNodes;
 import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
@@ -147,8 +149,13 @@ public final class ClusterServices implements AutoCloseable {
     }
 
     /// @param listening the socket of the peer port, if it is already open
+    /// @param isSearching see [JoinWait.Signs]
     public static ClusterServices open(
-            NodeContext node, SessionServices local, NodeProtocol protocol, Optional<ListeningSocket> listening)
+            NodeContext node,
+            SessionServices local,
+            NodeProtocol protocol,
+            Optional<ListeningSocket> listening,
+            BooleanSupplier isSearching)
             throws IOException {
         if (node.clusterKey.isEmpty()) return new ClusterServices(node, local, protocol);
         ClusterTrust trust = node.closer.add(ClusterTrust.open(
@@ -157,7 +164,7 @@ public final class ClusterServices implements AutoCloseable {
                 StateDirectory.NODE.in(node.settings),
                 node.settings.node().roles(),
                 node.time));
-        return new ClusterServices(node, local, protocol, trust, listening);
+        return new ClusterServices(node, local, protocol, trust, listening, isSearching);
     }
 
     /// Creates a cluster of one node.
@@ -189,7 +196,8 @@ public final class ClusterServices implements AutoCloseable {
             SessionServices local,
             NodeProtocol protocol,
             ClusterTrust trust,
-            Optional<ListeningSocket> listening)
+            Optional<ListeningSocket> listening,
+            BooleanSupplier isSearching)
             throws IOException {
         settings = node.settings;
         localNode = new LocalNode(node, local, protocol);
@@ -252,7 +260,13 @@ public final class ClusterServices implements AutoCloseable {
             transport = Optional.of(new SessionTransport(calls, peerServer, gate, knownPeers));
             codes = new ClusterHandoverCodes(agent, node.users.auth.codes(), neighbours, calls);
             connectionLimiters = peerServer.connectionLimiters();
-            nodes = name -> name.equals(me) ? localNode : others.at(name);
+            JoinWait joinWait = new JoinWait(
+                    neighbours::current,
+                    () -> new JoinWait.Signs(
+                            isSearching.getAsBoolean(), clusterViews.sinceNewMember(), peerServer.connectionAges()),
+                    node.time);
+            nodes = new WaitingNodes(
+                    name -> name.equals(me) ? localNode : others.at(name), neighbours::current, joinWait);
             registerMetrics(local.metrics, trust, peerServer.counts());
         } catch (IOException | RuntimeException failed) {
             close();

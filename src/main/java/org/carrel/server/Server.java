@@ -13,6 +13,7 @@ import org.carrel.base.Closer;
 import org.carrel.base.Loop;
 import org.carrel.base.LoopFailures;
 import org.carrel.base.Trigger;
+import org.carrel.cluster.JoinWait;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.trust.ClusterKey;
@@ -110,7 +111,7 @@ public final class Server implements AutoCloseable {
                     .filter(it -> clusterKey.isPresent() && it.isBoundTo(ClusterServices.address(settings)))
                     .findFirst();
             peerSocket.ifPresent(unclaimed::remove);
-            cluster = closer.add(ClusterServices.open(node, sessions, protocol, peerSocket));
+            cluster = closer.add(ClusterServices.open(node, sessions, protocol, peerSocket, this::isSearching));
             sessions.placementHandler.enableQuotaServer(cluster.views, node.apps.configured);
             node.users.connect(node, cluster);
             node.users.monitorSessions(node, cluster, agent());
@@ -186,6 +187,14 @@ public final class Server implements AutoCloseable {
         return cluster.peering.isEmpty()
                 || isMember()
                 || joinDeadline.hasPassed(node.time.instant(), cluster.hasRespondingPeers());
+    }
+
+    /// Returns whether this node has just started, and is about to join the nodes that respond to it.
+    private boolean isSearching() {
+        return isAccepting
+                && System.nanoTime() - acceptingSinceNanos < JoinWait.MAX_JOIN_TIME.toNanos()
+                && !hasFinishedJoining()
+                && cluster.hasRespondingPeers();
     }
 
     private void awaitSharedState() throws InterruptedException {
@@ -269,9 +278,9 @@ public final class Server implements AutoCloseable {
         cluster.awaitInitialSync(PEER_WAIT_TIMEOUT);
         log.info("accepting requests others_heard_ms={}", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
         cluster.openContentTunnels(gateway);
-        gateway.accept();
         acceptingSinceNanos = System.nanoTime();
         isAccepting = true;
+        gateway.accept();
     }
 
     public void addPredecessor(PredecessorConnections connections) {

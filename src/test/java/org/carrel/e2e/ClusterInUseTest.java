@@ -201,12 +201,9 @@ class ClusterInUseTest {
     }
 
     private static JsonNode usedByBen(RunningCarrel node) throws Exception {
-        JsonNode[] usage = new JsonNode[1];
-        Await.until("all machines tell their part", () -> {
-            usage[0] = node.get("admin", "/api/v1/usage?by=user&user=ben");
-            return usage[0].path("silent").isEmpty();
-        });
-        return usage[0].path("items");
+        JsonNode usage = node.get("admin", "/api/v1/usage?by=user&user=ben");
+        assertThat(usage.path("silent")).isEmpty();
+        return usage.path("items");
     }
 
     /// Runs the starts concurrently and returns the total time in milliseconds.

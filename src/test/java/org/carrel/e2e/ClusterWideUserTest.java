@@ -30,11 +30,6 @@ class ClusterWideUserTest {
             String session =
                     second.startAt("n2", "zoe", "hello", "default").get("id").asText();
             RunningCarrel.await("the third machine knows her", () -> acceptsSignIn(third, "zoe"));
-            // A node is up before it has reported its status.
-            Await.until("both are asked", Duration.ofMinutes(1), () -> {
-                String output = first.command("check", "--user", "zoe").output();
-                return output.contains("account on n2") && output.contains("account on n3");
-            });
             assertThat(first.command("check", "--user", "zoe").output())
                     .contains(
                             "account on n2: none (sessions run with a uid",

@@ -160,10 +160,7 @@ class ContentCallsCarrelTest {
         older.program = List.of();
         older.upgrade();
         assertThat(status(at(older, run))).isEqualTo(200);
-        Await.until(
-                "the upgraded gateway knows where to build",
-                TIMEOUT,
-                () -> at(older, run).publish(pin, pin("first")).succeeded());
+        assertThat(at(older, run).publish(pin, pin("first")).error()).isEmpty();
         gateway.kill9();
         assertThat(run.publish(pin, pin("without the first gateway")).error()).isEmpty();
         gateway.startAgain(TIMEOUT);
@@ -216,10 +213,6 @@ class ContentCallsCarrelTest {
     private String deployScript() throws Exception {
         awaitCluster();
         ada = PublishClient.of(gateway, "ada");
-        // A node is up before the gateway has its report, and so before the gateway knows that it can build.
-        String probe = ada.create("probe");
-        Await.until(
-                "the agent builds", TIMEOUT, () -> ada.publish(probe, pin("")).succeeded());
         String guid = ada.create("tides");
         ada.setVariables(guid, Map.of("SHARED", shared.toString()));
         String task = ada.deploy(

@@ -36,7 +36,8 @@ class DeadMachineTest {
                 BrowserContext context = browser.newContext(new Browser.NewContextOptions().setLocale("en"))) {
             RunningCarrel.await(
                     "both nodes are up", () -> "up".equals(carrel.nodeStates().get("n2")));
-            String old = startOnSecondNode(carrel);
+            String old =
+                    carrel.startAt("n2", "ada", "hello", "default").get("id").asText();
             ConsoleErrors console = new ConsoleErrors();
             Page page = console.watch(context).newPage();
             page.navigate(carrel.portal() + "/");
@@ -62,27 +63,6 @@ class DeadMachineTest {
             RunningCarrel.await(
                     "the dead session leaves the list", () -> sessions(carrel).size() == 1);
         }
-    }
-
-    /// Starts a session through the second node's own API, because a node that has just started responds slowly to
-    /// its peers.
-    private static String startOnSecondNode(RunningCarrel carrel) throws Exception {
-        int second = carrel.port + 1;
-        RunningCarrel.await("the second node serves", () -> DemoNodesTest.isLive(second));
-        String response = RawHttp.send(
-                        second,
-                        "localhost:" + second,
-                        "POST",
-                        "/api/v1/sessions",
-                        "{\"app\":\"hello\",\"node\":\"n2\"}",
-                        "Authorization: Bearer " + carrel.tokenAt(second, "ada"),
-                        "Content-Type: application/json")
-                .body();
-        String id = carrel.json(response).path("id").asText();
-        Assertions.assertThat(id).as(response).isNotEmpty();
-        RunningCarrel.await("the first node knows of it", () -> sessions(carrel).size() == 1);
-        carrel.awaitState("ada", id, "ready");
-        return id;
     }
 
     /// Simulates a power failure by killing the second node together with its starter and sessions.

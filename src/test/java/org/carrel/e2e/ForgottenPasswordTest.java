@@ -47,7 +47,8 @@ class ForgottenPasswordTest {
             Browser browser = Chromium.launchShell(playwright);
             Page laptop = newPage(browser, "en");
             Page phone = newPage(browser, "fr");
-            confirmAddress(laptop, second);
+            confirmAddress(laptop, second, mail);
+            assertUsable(laptop, "reset-account");
             String link = requestLink(phone, first);
 
             second.kill9();
@@ -94,8 +95,6 @@ class ForgottenPasswordTest {
             older.send("POST", "/api/v1/report-address", token, address);
             upgraded.upgrade();
             cluster.awaitUp();
-            // A reset needs every gateway, and a member is up before it can be called.
-            newer.await("/api/v1/history", token, "\"silent\":[]");
 
             assertThat(newer.send("POST", "/api/v1/me/email/confirmation", token, Json.text(Map.of("code", lastCode())))
                             .body())
@@ -116,7 +115,8 @@ class ForgottenPasswordTest {
         return linkIn(mail.mails().getLast()).split("=", 2)[1];
     }
 
-    private void confirmAddress(Page page, RunningCarrel node) throws Exception {
+    /// Creates the user `zoe`, who signs in and confirms the address `zoe@home.example`.
+    static void confirmAddress(Page page, RunningCarrel node, SmtpServer mail) throws Exception {
         Path list = Files.writeString(node.state().resolve("class.csv"), "user,email\nzoe,zoe@uni.example\n");
         LecturerScenarioTest.setPassword(
                 page,
@@ -126,9 +126,8 @@ class ForgottenPasswordTest {
         enter(page, "#address", "zoe@home.example");
         enter(page, "#confirm-password", RunningCarrel.PASSWORD);
         assertThat(page.locator("#email")).containsText("Open the link");
-        page.navigate(linkIn(mail.mails().getFirst()));
+        page.navigate(linkIn(mail.awaitText("zoe@home.example")));
         assertThat(page.locator("#email")).containsText("you can get a link at zoe@home.example");
-        assertUsable(page, "reset-account");
     }
 
     private String requestLink(Page page, RunningCarrel node) throws Exception {
@@ -144,7 +143,7 @@ class ForgottenPasswordTest {
         return linkIn(mail.mails().getLast());
     }
 
-    private static String linkIn(String text) {
+    static String linkIn(String text) {
         return text.replaceFirst("(?s).*(http://\\S+).*", "$1");
     }
 

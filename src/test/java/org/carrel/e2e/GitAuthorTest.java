@@ -29,15 +29,11 @@ class GitAuthorTest {
             importUsers(gateway, "user,name,e-mail\nzoe,Zoë Müller,zoe@uni.example\n");
 
             String request = "{\"app\":\"editor\",\"node\":\"n2\"}";
-            String[] id = {""};
-            Await.until("the agent accepts the session", () -> {
-                id[0] = gateway.json(gateway.requestSession("zoe", request).body())
-                        .path("id")
-                        .asText();
-                return !id[0].isEmpty();
-            });
-            gateway.awaitState("zoe", id[0], "ended");
-            assertThat(gateway.send("zoe", "GET", "/api/v1/sessions/" + id[0] + "/logs", "")
+            String response = gateway.requestSession("zoe", request).body();
+            String id = gateway.json(response).path("id").asText();
+            assertThat(id).as(response).isNotEmpty();
+            gateway.awaitState("zoe", id, "ended");
+            assertThat(gateway.send("zoe", "GET", "/api/v1/sessions/" + id + "/logs", "")
                             .body())
                     .contains("Zoë Müller <zoe@uni.example>");
         }

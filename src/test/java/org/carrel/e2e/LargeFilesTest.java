@@ -28,7 +28,6 @@ import java.util.zip.ZipFile;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.peer.membership.MemberProcesses;
-import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.ProgramJar;
 import org.carrel.support.tier.LongScenario;
@@ -66,19 +65,13 @@ class LargeFilesTest {
             for (RunningCarrel node : List.of(first, second))
                 RunningCarrel.await(
                         "both nodes are up", () -> node.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
-            Await.until(
-                    "the home is created",
-                    () -> first.send("ada", "POST", "/api/v1/files/folders?path=many", "")
-                                    .statusCode()
-                            == 204);
+            assertThat(first.send("ada", "POST", "/api/v1/files/folders?path=many", "")
+                            .statusCode())
+                    .isEqualTo(204);
             RunningCarrel owner = Files.exists(first.state().resolve("n/homes/ada")) ? first : second;
             gateway = owner == first ? second : first;
-            // A node that has just joined is up before the others know its address.
-            Await.until(
-                    "the gateway reaches the home",
-                    () -> gateway.send("ada", "GET", "/api/v1/files?path=many", "")
-                                    .statusCode()
-                            == 200);
+            assertThat(gateway.send("ada", "GET", "/api/v1/files?path=many", "").statusCode())
+                    .isEqualTo(200);
             difficultNames();
             report("names");
             long before = peakMebibytes();

@@ -69,6 +69,32 @@ class RollingUpgradeTest {
         assertNobodyNoticed(uses);
     }
 
+    @Test
+    void no_request_is_too_early_after_a_restart_or_after_a_change_on_the_same_gateway() throws Exception {
+        RunningCarrel gateway = cluster.nodes().getFirst();
+        RunningCarrel last = cluster.nodes().getLast();
+        String name = "n" + NODES;
+        cluster.awaitUp();
+        last.kill9();
+        RunningCarrel.await(
+                "the failure is noticed", () -> gateway.nodeStates().get(name).equals("unreachable"));
+        last.startAgain();
+        String id = gateway.startAt(name, "ben", "hello", "early").get("id").asText();
+        gateway.send("ben", "DELETE", "/api/v1/sessions/" + id, "");
+        assertThat(gateway.get("ben", "/api/v1/sessions/" + id).get("state").asText())
+                .isIn("draining", "ended");
+
+        cluster.awaitUp();
+        gateway.upgrade();
+        assertThat(gateway.get("ben", "/api/v1/history").get("silent")).isEmpty();
+
+        cluster.awaitUp();
+        gateway.send("admin", "POST", "/api/v1/nodes/" + name + "/drain", "");
+        assertThat(gateway.nodeStates()).containsEntry(name, "draining");
+        gateway.send("admin", "POST", "/api/v1/nodes/" + name + "/undrain", "");
+        gateway.startAt(name, "ben", "hello", "undrained");
+    }
+
     private String started(int node, String name) throws Exception {
         cluster.awaitUp();
         return cluster.nodes()

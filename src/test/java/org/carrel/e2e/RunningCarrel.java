@@ -26,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -54,6 +53,8 @@ public final class RunningCarrel implements AutoCloseable {
     private static final Set<RunningCarrel> OPEN = ConcurrentHashMap.newKeySet();
 
     private static final int LAST_LINES = 60;
+    private static final boolean HAS_EARLIER_RELEASE =
+            !System.getProperty("carrel.from", "").isEmpty();
 
     public final int port;
     private final Path state;
@@ -356,25 +357,22 @@ public final class RunningCarrel implements AutoCloseable {
         return states;
     }
 
-    /// Starts a session on the given node. The request is retried, because a node that has just joined is up before
-    /// it has announced its apps.
+    /// Starts a session on the given node, and waits until it is ready.
     JsonNode startAt(String node, String user, String app, String name) throws Exception {
         String body = "{\"app\":\"" + app + "\",\"name\":\"" + name + "\",\"node\":\"" + node + "\"}";
-        return ready(user, requestSession(user, body, answer -> answer.body().contains("no server can run")));
+        return ready(user, requestSession(user, body, "no server can run"));
     }
 
-    /// Requests a session, and retries while a busy node asks the client to try again.
-    HttpResponse<String> requestSession(String user, String body) throws Exception {
-        return requestSession(user, body, _ -> false);
-    }
-
-    private HttpResponse<String> requestSession(String user, String body, Predicate<HttpResponse<String>> shouldRetry)
-            throws Exception {
+    /// Requests a session once. Only scenarios with an earlier release repeat the request, because releases up to
+    /// 0.17.0 refuse a start that comes too early.
+    /// @param earlyErrors parts of further responses that such a release gives too early
+    HttpResponse<String> requestSession(String user, String body, String... earlyErrors) throws Exception {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             HttpResponse<String> answer = send(user, "POST", "/api/v1/sessions", body);
-            boolean later = answer.statusCode() == 503 && answer.body().contains("try again in a moment");
-            if (!later && !shouldRetry.test(answer) || System.nanoTime() > deadline) return answer;
+            boolean isEarly = answer.statusCode() == 503 && answer.body().contains("try again in a moment")
+                    || Stream.of(earlyErrors).anyMatch(answer.body()::contains);
+            if (!HAS_EARLIER_RELEASE || !isEarly || System.nanoTime() > deadline) return answer;
             TimeUnit.MILLISECONDS.sleep(200);
         }
     }

@@ -271,7 +271,7 @@ class TwoNodesTest {
     void a_shiny_page_on_the_second_node_works_in_a_browser_through_the_first() throws Exception {
         TestApp.install(one, "link/desk");
         TestApp.install(two, "link/desk");
-        JsonNode session = two.startAt("n2", "ada", "desk", "default");
+        JsonNode session = one.startAt("n2", "ada", "desk", "default");
         seenAtOne("ada", session.get("id").asText());
         try (Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launchShell(playwright);

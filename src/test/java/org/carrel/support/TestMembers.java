@@ -30,8 +30,15 @@ public final class TestMembers {
     }
 
     public static OtherNode withVersion(int number, String version) {
-        NodeFacts facts = facts(new NodeName("n" + number), Metadata.NONE, new Capacity(Resources.NONE, 0, 1), version);
+        NodeFacts facts =
+                facts(new NodeName("n" + number), Metadata.NONE, new Capacity(Resources.NONE, 0, 1), version, false);
         return node(number, OtherNode.State.UP, 1, facts, "");
+    }
+
+    public static OtherNode draining(int number, int peerPort) {
+        NodeName name = new NodeName("n" + number);
+        NodeFacts facts = facts(name, Metadata.NONE, new Capacity(Resources.NONE, 0, 1), "test", true);
+        return node(number, OtherNode.State.DRAINING, peerPort, facts, "");
     }
 
     public static OtherNode withEngine(int number) {
@@ -94,10 +101,11 @@ public final class TestMembers {
     }
 
     private static NodeFacts facts(NodeName name, Metadata metadata, Capacity capacity) {
-        return facts(name, metadata, capacity, "test");
+        return facts(name, metadata, capacity, "test", false);
     }
 
-    private static NodeFacts facts(NodeName name, Metadata metadata, Capacity capacity, String version) {
+    private static NodeFacts facts(
+            NodeName name, Metadata metadata, Capacity capacity, String version, boolean draining) {
         return new NodeFacts(
                 name,
                 version,
@@ -107,7 +115,7 @@ public final class TestMembers {
                 0,
                 0,
                 0,
-                false,
+                draining,
                 0,
                 0,
                 0,

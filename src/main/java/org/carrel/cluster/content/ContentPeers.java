@@ -1,7 +1,6 @@
 package org.carrel.cluster.content;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,7 +12,6 @@ import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
-import org.carrel.domain.machine.NodeName;
 
 /// Chooses the nodes to download from.
 /// @param followed the nodes whose records this node follows
@@ -24,9 +22,6 @@ public record ContentPeers(Supplier<View> view, Nodes nodes, Supplier<List<Node>
                 throw new IOException("this node is still starting");
             },
             List::of);
-
-    private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /// @param name describes the node in messages
     record Holder(String name, ContentSource source) {}
@@ -44,7 +39,7 @@ public record ContentPeers(Supplier<View> view, Nodes nodes, Supplier<List<Node>
                 .map(node -> new Holder(
                         "node " + node.name(),
                         (_, digest, offset) ->
-                                at(node.name()).api(ContentSource.class).piece(area, digest, offset)))
+                                nodes.at(node.name()).api(ContentSource.class).piece(area, digest, offset)))
                 .toList();
         // A node that has just started may be given a run before it lists any member.
         if (!isUrgent && !members.isEmpty()) return members;
@@ -61,17 +56,5 @@ public record ContentPeers(Supplier<View> view, Nodes nodes, Supplier<List<Node>
         others.removeIf(node -> node.state() == OtherNode.State.UNREACHABLE);
         Collections.shuffle(others);
         return others;
-    }
-
-    /// Waits for the node's address, which is unknown for a short time after either node joins the cluster.
-    public Node at(NodeName name) throws IOException, InterruptedException {
-        long until = System.nanoTime() + ADDRESS_TIMEOUT.toNanos();
-        while (isAddressUnknown(name) && System.nanoTime() - until < 0) Thread.sleep(POLL_INTERVAL);
-        return nodes.at(name);
-    }
-
-    private boolean isAddressUnknown(NodeName name) {
-        OtherNode node = view.get().others().get(name);
-        return node != null && node.hint().isEmpty() && node.state() != OtherNode.State.UNREACHABLE;
     }
 }

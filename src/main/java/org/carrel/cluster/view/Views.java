@@ -1,10 +1,12 @@
 package org.carrel.cluster.view;
 
+import java.time.Duration;
+import java.util.function.Predicate;
 import org.carrel.base.http.Feed;
 import org.carrel.domain.user.Owner;
 
-/// Provides this node's view of the cluster. Getting the current view is a single volatile read, which is safe on an
-/// event loop.
+/// Provides this node's view of the cluster. Getting the current view never waits for I/O, and is safe on an event
+/// loop.
 public interface Views {
     View current();
 
@@ -22,5 +24,17 @@ public interface Views {
     /// the reader's timeout expires.
     default Feed<View> follow(Owner owner) {
         return follow();
+    }
+
+    /// Waits until the view shows a change that another node has confirmed, because the client's next request reads the
+    /// view. Returns at once if the feeds have too many readers.
+    default void awaitShown(Predicate<View> showsChange, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try (Feed<View> updates = follow()) {
+            while (!showsChange.test(current())) {
+                Duration left = Duration.ofNanos(deadline - System.nanoTime());
+                if (!left.isPositive() || updates.next(left).isEmpty()) return;
+            }
+        }
     }
 }

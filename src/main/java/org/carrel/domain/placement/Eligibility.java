@@ -4,8 +4,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.text.Message;
 
 /// Decides whether a node is eligible to run a session. Free capacity is not checked, because only the node itself has
@@ -43,6 +45,21 @@ public final class Eligibility {
         if (!knownNode.load().fitsWhenEmpty(placementRequest.demand(), placementRequest.guarantees()))
             return Optional.of(Message.of("server.too-small", "is too small for this app"));
         return Optional.empty();
+    }
+
+    /// Returns whether the node is ineligible only because it is not known to have the app.
+    public static boolean lacksOnlyApp(KnownNode node, PlacementRequest placementRequest) {
+        AppId app = placementRequest.key().app();
+        KnownNode withApp = new KnownNode(
+                node.name(),
+                node.reach(),
+                node.since(),
+                node.draining(),
+                Set.of(app),
+                node.labels(),
+                node.load(),
+                node.keys());
+        return !node.apps().contains(app) && of(withApp, placementRequest).isEmpty();
     }
 
     /// Returns a message if no node has the engine that an app needs.

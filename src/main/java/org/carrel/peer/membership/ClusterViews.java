@@ -1,5 +1,6 @@
 package org.carrel.peer.membership;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -17,7 +18,9 @@ import org.carrel.domain.machine.NodeName;
 public final class ClusterViews implements Views, AutoCloseable {
     private final ViewPublisher board = new ViewPublisher();
     private final ViewFollower local;
-    private View agentView;
+    private final Views agent;
+    private volatile View agentView;
+    private volatile long newMemberNanos = System.nanoTime();
     private Map<NodeName, OtherNode> others = Map.of();
     private Set<NodeName> absent = Set.of();
     /// Counts the changes in the state of the other nodes. The version of a published cluster view is this count
@@ -26,23 +29,42 @@ public final class ClusterViews implements Views, AutoCloseable {
 
     /// @param local the local agent's views
     public ClusterViews(Views local) {
+        this.agent = local;
         this.agentView = local.current();
         board.publish(agentView);
-        this.local = new ViewFollower("view-folder", local, this::onAgentView);
+        this.local = new ViewFollower("view-folder", local, _ -> followAgent());
     }
 
-    private synchronized void onAgentView(View view) {
+    private synchronized void followAgent() {
+        View view = agent.current();
+        if (view == agentView) return;
+        publish(view);
+        // Set last, so that `current` takes the lock until the view is published.
         agentView = view;
-        publish();
+    }
+
+    /// Returns the time since the view last gained a member that was joining or had no report.
+    public Duration sinceNewMember() {
+        return Duration.ofNanos(System.nanoTime() - newMemberNanos);
+    }
+
+    private boolean isNewMember(OtherNode node) {
+        OtherNode before = others.get(node.name());
+        return isJoining(node) && (before == null || !isJoining(before) || before.state() != node.state());
+    }
+
+    private static boolean isJoining(OtherNode node) {
+        return node.state() == OtherNode.State.JOINING || node.hint().isEmpty();
     }
 
     /// Replaces the state of the other nodes. The membership service calls this method whenever that state changes.
     synchronized void updateOthers(Map<NodeName, OtherNode> latest) {
         if (latest.equals(others)) return;
         if (hasSignificantChange(latest)) changes++;
+        if (latest.values().stream().anyMatch(this::isNewMember)) newMemberNanos = System.nanoTime();
         others = Map.copyOf(latest);
         absent = without(absent, latest.keySet());
-        publish();
+        publish(agentView);
     }
 
     /// Changes the set of absent members atomically; see `AbsentMembers`.
@@ -52,7 +74,7 @@ public final class ClusterViews implements Views, AutoCloseable {
         if (next.equals(absent)) return false;
         absent = next;
         changes++;
-        publish();
+        publish(agentView);
         return true;
     }
 
@@ -80,18 +102,14 @@ public final class ClusterViews implements Views, AutoCloseable {
         return names.stream().filter(name -> !removed.contains(name)).collect(Collectors.toUnmodifiableSet());
     }
 
-    private void publish() {
-        board.publish(new View(
-                agentView.version() + changes,
-                agentView.sessions(),
-                agentView.samples(),
-                agentView.nodes(),
-                others,
-                absent));
+    private void publish(View own) {
+        board.publish(new View(own.version() + changes, own.sessions(), own.samples(), own.nodes(), others, absent));
     }
 
+    /// Includes every change that the agent has confirmed, even if the following thread has not run yet.
     @Override
     public View current() {
+        if (agent.current() != agentView) followAgent();
         return board.current();
     }
 

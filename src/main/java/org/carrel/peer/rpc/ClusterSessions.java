@@ -67,7 +67,8 @@ public final class ClusterSessions implements Sessions {
         if (remote.isEmpty()) return local.share(id, by, change);
         try {
             SharingAnswer answer = remote.get().share(id, by, change);
-            if (answer instanceof SharingAnswer.Done(var changed)) awaitSharingOf(changed);
+            if (answer instanceof SharingAnswer.Done(var changed))
+                views.awaitShown(view -> showsSharing(view, changed), REPORT_TIMEOUT);
             return answer;
         } catch (IOException failed) {
             log.warn("could not change how a session is shared session={} cause=\"{}\"", id, failed.getMessage());
@@ -76,18 +77,8 @@ public final class ClusterSessions implements Sessions {
         }
     }
 
-    /// Waits until the session's node has reported the change, because the user's next page reads it from the view.
-    private void awaitSharingOf(Session changed) throws InterruptedException {
-        long deadline = System.nanoTime() + REPORT_TIMEOUT.toNanos();
-        try (Feed<View> updates = views.followSessions()) {
-            while (views.current()
-                    .session(changed.id())
-                    .filter(it -> !it.sharing().equals(changed.sharing()))
-                    .isPresent()) {
-                Duration left = Duration.ofNanos(deadline - System.nanoTime());
-                if (!left.isPositive() || updates.next(left).isEmpty()) return;
-            }
-        }
+    private static boolean showsSharing(View view, Session changed) {
+        return view.session(changed.id()).stream().allMatch(it -> it.sharing().equals(changed.sharing()));
     }
 
     private interface RemoteCall {

@@ -28,6 +28,7 @@ import org.carrel.domain.HashTrie;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner;
 import org.carrel.peer.transport.PeerCalls;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,8 @@ public final class PeerSessionViews implements Views, AutoCloseable {
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
 
     private static final int MAX_SESSIONS = 20_000;
-    /// How long a newly started remote session (see `learn`) stays in the view if its node does not report it. This
-    /// exceeds the time for which a report can be in transit.
+    /// How long the start or stop of a remote session (see `learn`) stays in the view if its node does not report it.
+    /// This exceeds the time for which a report can be in transit.
     private static final long LEARNED_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final NodeId me;
@@ -237,8 +238,8 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         return answering;
     }
 
-    /// Adds a newly started remote session to the view, before its node reports it. The session stays in the view
-    /// even if an older report, which lacks it, arrives later.
+    /// Shows that a remote session has started or is stopping, before its node reports that. The change stays in the
+    /// view even if an older report arrives later.
     void learn(SocketAddress peer, Session session) {
         synchronized (this) {
             learned.put(session.id(), new Learned(peer, session, System.nanoTime() + LEARNED_NANOS));
@@ -253,15 +254,25 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         refresh();
     }
 
-    /// @param reported the sessions that the node itself reported, which take precedence
+    /// @param reported the sessions that the node itself reported, which take precedence unless they are older
     private Map<SessionId, Session> withLearned(SocketAddress peer, HashTrie<SessionId, Session> reported) {
         long now = System.nanoTime();
         learned.values().removeIf(one -> one.until - now < 0);
         HashTrie<SessionId, Session> sessions = reported;
         for (Learned one : learned.values())
-            if (one.peer.equals(peer) && !reported.containsKey(one.session.id()))
+            if (one.peer.equals(peer) && isNewer(one.session, reported.get(one.session.id())))
                 sessions = sessions.with(one.session.id(), one.session);
         return sessions;
+    }
+
+    /// A session that has begun to stop never runs again.
+    private static boolean isNewer(Session learned, @Nullable Session reported) {
+        return reported == null || isStopping(learned) && !isStopping(reported);
+    }
+
+    private static boolean isStopping(Session session) {
+        return session.state() instanceof SessionState.Draining
+                || !session.state().isLive();
     }
 
     private void update(SocketAddress peer, UnaryOperator<PeerState> change) {

@@ -14,6 +14,7 @@ import org.carrel.cluster.Node;
 import org.carrel.cluster.ServiceStatus;
 import org.carrel.cluster.SharingAnswer;
 import org.carrel.cluster.WrittenFiles;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.node.Metadata;
@@ -34,6 +35,8 @@ public final class RemoteNode implements Node {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// The timeout of a placement call. The placement logic retries an unanswered call before this timeout expires.
     private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(3);
+    /// A node's status normally reaches the other nodes within three seconds.
+    private static final Duration GOSSIP_TIMEOUT = Duration.ofSeconds(6);
     private static final Duration USERS_FILE_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration LEDGER_TIMEOUT = Duration.ofSeconds(10);
 
@@ -98,10 +101,12 @@ public final class RemoteNode implements Node {
 
     @Override
     public Optional<Session> stop(SessionId id, End because) throws IOException, InterruptedException {
-        return callWithRetry(
+        Optional<Session> stopped = callWithRetry(
                 NodeCalls.STOP,
                 new NodeMessages.Stop(id.value(), NodeMessageCodec.toJson(because)),
                 RemoteNode::decodeSession);
+        stopped.ifPresent(session -> neighbours.learn(peerAddress, session));
+        return stopped;
     }
 
     @Override
@@ -142,6 +147,15 @@ public final class RemoteNode implements Node {
     @Override
     public void drain(boolean on) throws IOException, InterruptedException {
         call(NodeCalls.DRAIN, new NodeMessages.Drain(on), TIMEOUT);
+        neighbours.awaitShown(view -> showsDraining(view, on), GOSSIP_TIMEOUT);
+    }
+
+    private boolean showsDraining(View view, boolean on) {
+        return view.others().values().stream()
+                .filter(node -> !view.mayBeUnreachable(node.name()))
+                .flatMap(node -> node.hint().stream())
+                .filter(hint -> peerAddress.equals(RemoteNodes.addressOf(hint)))
+                .allMatch(hint -> hint.facts().draining() == on);
     }
 
     @Override

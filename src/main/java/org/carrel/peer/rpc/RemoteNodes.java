@@ -34,8 +34,12 @@ public final class RemoteNodes implements Nodes {
         OtherNode node = members.current().others().get(name);
         if (node == null || node.hint().isEmpty())
             throw new PeerUnreachableException("the address of node " + name + " is unknown");
-        Candidate at = node.hint().get().peerAddress();
-        return new RemoteNode(protocol, calls, neighbours, new InetSocketAddress(at.host(), at.port()));
+        return new RemoteNode(protocol, calls, neighbours, addressOf(node.hint().get()));
+    }
+
+    static InetSocketAddress addressOf(OtherNode.Hint hint) {
+        Candidate at = hint.peerAddress();
+        return new InetSocketAddress(at.host(), at.port());
     }
 
     /// Returns the node that runs the given session.

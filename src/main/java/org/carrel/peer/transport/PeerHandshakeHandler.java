@@ -83,7 +83,7 @@ final class PeerHandshakeHandler extends ChannelInboundHandlerAdapter {
         channel.pipeline().addLast(KeepAlive.forServer());
         PeerMultiplexing.installServer(channel, streamInitializer(peer.get(), protocol.get()));
         channel.pipeline().remove(this);
-        server.register(channel, protocol.get());
+        server.register(channel, peer.get().node(), protocol.get());
     }
 
     private ChannelInitializer<Channel> streamInitializer(Peer peer, PeerProtocol protocol) {

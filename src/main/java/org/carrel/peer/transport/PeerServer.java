@@ -16,17 +16,21 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.UnixChannel;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.cluster.trust.ClusterTrust;
@@ -56,6 +60,9 @@ public final class PeerServer implements AutoCloseable {
     /// If a peer still opens streams this long after it was sent an HTTP/2 GOAWAY, it is disconnected. Older Carrel
     /// versions ignore GOAWAY.
     private static final long GOAWAY_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(PeerServer.class, "caller");
+
+    private record Caller(NodeId node, long sinceNanos) {}
 
     final PeerServerLimits limits;
     final ConnectionLimiters connectionLimiters = new ConnectionLimiters();
@@ -70,6 +77,7 @@ public final class PeerServer implements AutoCloseable {
     final Set<SessionStream> open = ConcurrentHashMap.newKeySet();
     volatile ContentTunnel.Listener contentListener = Optional::empty;
     private final Loop accessChecks = Loop.onDemand("peer-access-checks", Duration.ofSeconds(1), this::recheckAccess);
+    private final NodeId self;
     private final Views views;
     private final MultiThreadIoEventLoopGroup group;
     private final Channel listener;
@@ -97,6 +105,7 @@ public final class PeerServer implements AutoCloseable {
             Optional<JoinServer> joins,
             OptionalInt listening)
             throws IOException {
+        this.self = trust.node();
         this.joins = joins;
         this.limits = limits;
         this.admission = admission;
@@ -192,7 +201,22 @@ public final class PeerServer implements AutoCloseable {
         sessionConnections.forEach(GoAway::send);
     }
 
-    void register(Channel connection, PeerProtocol protocol) {
+    /// Returns the age of each node's newest open connection for calls. Connections that never lead to membership are
+    /// left out: those through a WebSocket, and this node's own if it is in its list of peers.
+    public Map<NodeId, Duration> connectionAges() {
+        Map<NodeId, Duration> ages = new HashMap<>();
+        for (Channel connection : apiConnections) {
+            Caller caller = connection.attr(CALLER).get();
+            if (caller == null) continue;
+            Duration age = Duration.ofNanos(System.nanoTime() - caller.sinceNanos());
+            ages.merge(caller.node(), age, BinaryOperator.minBy(Comparator.<Duration>naturalOrder()));
+        }
+        return ages;
+    }
+
+    void register(Channel connection, NodeId peer, PeerProtocol protocol) {
+        if (!peer.equals(self) && connection.pipeline().get(PeerWebSocketCodec.class) == null)
+            connection.attr(CALLER).set(new Caller(peer, System.nanoTime()));
         (protocol == PeerProtocol.API ? apiConnections : sessionConnections).add(connection);
         if (draining) connection.close();
     }

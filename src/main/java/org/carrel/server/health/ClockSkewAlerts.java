@@ -40,7 +40,7 @@ public record ClockSkewAlerts(Views views, Nodes nodes, Supplier<ClockReading> l
     public List<Alert> activeAlerts() {
         List<Alert> alerts = new ArrayList<>();
         try {
-            nodes.all(views.current(), TIMEOUT, node -> {
+            nodes.listedIn(views.current(), TIMEOUT, node -> {
                         ClockReading before = localClock.get();
                         return node.clock().skewFrom(before, localClock.get());
                     })

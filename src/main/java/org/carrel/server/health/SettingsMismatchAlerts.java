@@ -65,7 +65,7 @@ public record SettingsMismatchAlerts(NodeName self, Views views, Nodes nodes) im
         if (views.current().others().isEmpty()) return List.of();
         List<Alert> alerts = new ArrayList<>();
         try {
-            var responses = nodes.all(
+            var responses = nodes.listedIn(
                             views.current(),
                             TIMEOUT,
                             node -> node.api(Summaries.class).summarize())

@@ -47,7 +47,7 @@ public record UsersFileMismatchAlerts(Views views, Nodes nodes, Supplier<FileUse
         FileUsers local = localUsers.get();
         List<Alert> alerts = new ArrayList<>();
         try {
-            nodes.all(views.current(), TIMEOUT, node -> node.fileUsers(local.digest()))
+            nodes.listedIn(views.current(), TIMEOUT, node -> node.fileUsers(local.digest()))
                     .answers()
                     .forEach((node, remote) -> {
                         if (!remote.digest().equals(local.digest())) alerts.add(alert(node, local, remote));

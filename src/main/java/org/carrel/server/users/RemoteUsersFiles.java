@@ -53,8 +53,8 @@ public final class RemoteUsersFiles implements RemoteUserNames {
     }
 
     private void refresh() throws InterruptedException {
+        Responses<FileUsers> responses = nodes.all(views.current(), TIMEOUT, node -> node.fileUsers(""));
         View view = views.current();
-        Responses<FileUsers> responses = nodes.all(view, TIMEOUT, node -> node.fileUsers(""));
         usersByNode.putAll(responses.answers());
         usersByNode
                 .keySet()

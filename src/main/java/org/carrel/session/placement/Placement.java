@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.carrel.cluster.JoinWait;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeAnswer;
+import org.carrel.domain.placement.Eligibility;
 import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementEvent;
 import org.carrel.domain.placement.PlacementOutcome;
@@ -46,6 +49,8 @@ final class Placement {
     /// The calls to nodes that are still waiting for a response. Such a call is not sent again, because the
     /// connection between nodes is reliable.
     private final Set<PlacementState.Send> inFlight = ConcurrentHashMap.newKeySet();
+    /// The nodes that have responded to a query without reporting a problem with the app.
+    private final Set<NodeName> willingNodes = ConcurrentHashMap.newKeySet();
     private final ConcurrencyLimiter.Permit permit;
     private final long startNanos = System.nanoTime();
     /// The events that arrived while this placement was waiting for a permit from the `ConcurrencyLimiter`.
@@ -54,6 +59,7 @@ final class Placement {
     private boolean isReported;
     private int attempts;
     private int timeouts;
+    private volatile boolean startsElsewhere;
     private volatile @Nullable Thread thread;
 
     /// The dependencies that all placements of a gateway share.
@@ -64,14 +70,9 @@ final class Placement {
             Homes homes,
             Placements.CallSender calls,
             ConcurrencyLimiter limiter,
-            Readiness ready,
+            PlacementReadiness ready,
             InstantSource time,
             Consumer<Placement> completion) {}
-
-    /// Reports whether this node has finished discovering the other cluster members.
-    interface Readiness {
-        boolean isReady();
-    }
 
     Placement(PlacementRequest request, String ticket, String placementId, Context context) {
         this.request = request;
@@ -121,6 +122,7 @@ final class Placement {
     }
 
     void submit(PlacementEvent event) {
+        if (event instanceof PlacementEvent.StartElsewhere) startsElsewhere = true;
         events.add(event);
     }
 
@@ -140,10 +142,8 @@ final class Placement {
 
     private void run() {
         try {
-            while (!context.ready().isReady())
-                if (finishIfCanceled(events.poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS))) return;
-            while (!permit.acquireOrEnqueue())
-                if (finishIfCanceled(events.poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS))) return;
+            if (!awaitTurn()) return;
+            boolean mayRepeat = true;
             KnownNodes knownNodes = context.nodeTracker().current();
             PlacementState.Step step = PlacementState.start(request, ticket, placementId, knownNodes, now());
             while (true) {
@@ -151,6 +151,15 @@ final class Placement {
                         step.next().withCurrentHome(context.homes().of(request.key()));
                 updateLimiter(placementState);
                 step.sends().forEach(this::send);
+                if (mayRepeat && isUnplaceable(placementState) && isTooEarly(knownNodes)) {
+                    mayRepeat = false;
+                    permit.release();
+                    if (!awaitTurn()) return;
+                    if (startsElsewhere) events.add(new PlacementEvent.StartElsewhere());
+                    knownNodes = context.nodeTracker().current();
+                    step = PlacementState.start(request, ticket, placementId + ".2", knownNodes, now());
+                    continue;
+                }
                 publish(placementState.stage());
                 if (placementState.isDone()) return;
                 if (placementState.isPaused() && !permit.isWaiting()) permit.release();
@@ -189,6 +198,36 @@ final class Placement {
             permit.release();
             context.completion().accept(this);
         }
+    }
+
+    /// Waits until this node has joined, the request is no longer too early, and the placement has a permit.
+    /// @return false if the client has canceled the request
+    private boolean awaitTurn() throws InterruptedException {
+        while (!context.ready().isReady()) if (!pause()) return false;
+        Instant deadline = now().plus(JoinWait.TIMEOUT);
+        while (isTooEarly(context.nodeTracker().current()) && now().isBefore(deadline)) if (!pause()) return false;
+        while (!permit.acquireOrEnqueue()) if (!pause()) return false;
+        return true;
+    }
+
+    private boolean pause() throws InterruptedException {
+        return !finishIfCanceled(events.poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    private static boolean isUnplaceable(PlacementState placementState) {
+        return placementState.stage() instanceof PlacementStage.Finished(PlacementOutcome.Unplaceable _);
+    }
+
+    private boolean isTooEarly(KnownNodes knownNodes) {
+        return context.ready().needsJoiningNode(request) || lacksAnnouncement(knownNodes);
+    }
+
+    /// Returns whether a node has responded that it can start the app, and is ineligible only because its announced
+    /// status does not list the app yet. This happens for a few seconds after an app was published or installed.
+    private boolean lacksAnnouncement(KnownNodes knownNodes) {
+        return willingNodes.stream()
+                .flatMap(name -> knownNodes.member(name).stream())
+                .anyMatch(node -> Eligibility.lacksOnlyApp(node, request));
     }
 
     /// Reports timeouts and successes to the concurrency limiter.
@@ -278,6 +317,8 @@ final class Placement {
         Thread.ofVirtual().name("place-call-" + send.to()).start(() -> {
             try {
                 PlacementReply reply = context.calls().call(send.to(), send.call());
+                if (reply instanceof PlacementReply.OfAgent(NodeAnswer.Report report)
+                        && report.problem().isEmpty()) willingNodes.add(send.to());
                 events.add(new PlacementEvent.ReplyReceived(send.to(), send.call(), reply));
             } catch (IOException unanswered) {
                 log.debug("no answer node={} key={} cause=\"{}\"", send.to(), request.key(), unanswered.getMessage());

@@ -140,7 +140,7 @@ public final class Placements implements Starts, AutoCloseable {
                 homes,
                 this::call,
                 new ConcurrencyLimiter(MAX_CONCURRENT_QUERIES),
-                () -> parts.self().ready().getAsBoolean(),
+                new PlacementReadiness(parts.self().ready(), nodes.joinWait(), nodeTracker, views),
                 parts.time(),
                 this::onFinished);
         this.choices = new UserChoices(new AllowedOptionsCache(
@@ -188,6 +188,7 @@ public final class Placements implements Starts, AutoCloseable {
 
     @Override
     public StartResult start(SessionRequest start) throws InterruptedException {
+        long arrivalNanos = System.nanoTime();
         if (!isGateway.getAsBoolean())
             return new StartResult.Impossible(Message.of(
                     "start.not-a-gateway",
@@ -231,7 +232,7 @@ public final class Placements implements Starts, AutoCloseable {
         placement.submit(new PlacementEvent.Renew());
         if (start.elsewhere()) placement.submit(new PlacementEvent.StartElsewhere());
         PlacementStage placementStage = placement.awaitResult(timeoutFor(start), true);
-        if (!start.waits()) placementStage = awaitWhileBusy(placement, placementStage);
+        if (!start.waits()) placementStage = awaitWhileBusy(placement, placementStage, arrivalNanos);
         if (placementStage instanceof PlacementStage.Finished(var placementOutcome))
             return toStartResult(placementOutcome);
         if (start.waits())
@@ -249,7 +250,8 @@ public final class Placements implements Starts, AutoCloseable {
 
     /// Returns a known job regardless of quotas. A repeated request also waits for the former members that this node
     /// has not seen since its start, because a placement asks only the current members.
-    private Optional<StartResult> checkRepeatedJob(SessionRequest start) {
+    private Optional<StartResult> checkRepeatedJob(SessionRequest start) throws InterruptedException {
+        context.ready().awaitMembers(start);
         View view = views.current();
         Optional<StartResult> known =
                 view.table().ofKey(start.key()).findFirst().map(StartResult.Existing::new);
@@ -410,9 +412,11 @@ public final class Placements implements Starts, AutoCloseable {
 
     /// Waits up to `BUSY_TIMEOUT` while only high load delays the placement. A failed node initially looks like a
     /// busy node. However, the cluster soon marks it as down, which ends the wait.
-    private PlacementStage awaitWhileBusy(Placement placement, PlacementStage first) throws InterruptedException {
+    private PlacementStage awaitWhileBusy(Placement placement, PlacementStage first, long arrivalNanos)
+            throws InterruptedException {
         PlacementStage placementStage = first;
-        long deadline = System.nanoTime() + BUSY_TIMEOUT.toNanos();
+        // The request may already have waited for the node that enforces the limits.
+        long deadline = Math.min(System.nanoTime(), arrivalNanos + JOINING_TIMEOUT.toNanos()) + BUSY_TIMEOUT.toNanos();
         while (isOnlyBusy(placementStage) && System.nanoTime() < deadline)
             placementStage = placement.awaitResult(STATUS_INTERVAL, true);
         return placementStage;

@@ -63,7 +63,6 @@ final class QuotaClient {
     private final Parts parts;
     private final Map<Request, TrackedRequest> tracked = new LinkedHashMap<>();
 
-    /// @param ready whether this node has finished discovering the other nodes of the cluster
     /// @param time a monotonic clock
     record Parts(
             Views views,
@@ -72,7 +71,7 @@ final class QuotaClient {
             Placements.CallSender calls,
             Nodes nodes,
             RecentSessionEnds recentEnds,
-            Placement.Readiness ready,
+            PlacementReadiness ready,
             UsedTime used,
             QuotaGrants grants,
             InstantSource time) {}
@@ -94,6 +93,7 @@ final class QuotaClient {
         List<Limit> limits = allowance.limits();
         if (spent.isPresent() || limits.isEmpty()) return spent;
         // The quota server cannot be determined until the other nodes are known.
+        parts.ready().awaitMembers(start);
         Optional<StartResult> refusal = parts.ready().isReady()
                 ? requestPermit(start, limits)
                 : unanswered(start, Message.of("start.joining", "this server is still joining the cluster"));
@@ -146,7 +146,7 @@ final class QuotaClient {
             return unanswered(
                     start, Message.of("start.no-quota-server", "no server that enforces session limits is reachable"));
         try {
-            PlacementReply reply = parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(ask));
+            PlacementReply reply = send(quotaServer.get(), new PlacementCall.ForQuota(ask));
             if (reply instanceof PlacementReply.OfQuota(var answer)) return check(start, makeRoom(start, answer));
             throw new IOException("unexpected response to a quota request: " + reply);
         } catch (IOException unreachable) {
@@ -160,6 +160,17 @@ final class QuotaClient {
                             "start.quota-server-unreachable",
                             "{node}, the server that enforces session limits, is not responding",
                             quotaServer.get()));
+        }
+    }
+
+    /// Sends the call a second time if one of the two nodes has just started, because the first calls of a process are
+    /// slow. The quota server recognizes a repeated request by its ticket.
+    private PlacementReply send(NodeName quotaServer, PlacementCall call) throws IOException, InterruptedException {
+        try {
+            return parts.calls().call(quotaServer, call);
+        } catch (IOException unanswered) {
+            if (!parts.ready().joinWait().hasJustConnected(quotaServer)) throw unanswered;
+            return parts.calls().call(quotaServer, call);
         }
     }
 

@@ -98,7 +98,8 @@ public record MetadataResources(Views views, Nodes nodes, Audit audit) {
         }
     }
 
-    private NodeName node(ApiCall apiCall) {
+    private NodeName node(ApiCall apiCall) throws InterruptedException {
+        NodeResources.awaitListed(apiCall, views, nodes);
         View view = views.current();
         return NotFoundErrors.findNode(view, apiCall.pathParameter("name"))
                 .orElseThrow(() -> apiCall.refuse(404, NotFoundErrors.nodeNotFound(view)));

@@ -17,6 +17,7 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
+import org.carrel.cluster.JoinWait;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Members.ForgetResult;
 import org.carrel.cluster.NodeRevocationService;
@@ -134,7 +135,15 @@ public record NodeResources(
                 .toList());
     }
 
-    private Answer get(ApiCall apiCall) {
+    /// Waits while the node in the request's path may be one that has just started and is not listed yet.
+    static void awaitListed(ApiCall apiCall, Views views, Nodes nodes) throws InterruptedException {
+        JoinWait joinWait = nodes.joinWait();
+        String name = apiCall.pathParameter("name");
+        joinWait.awaitWhile(() -> NotFoundErrors.findNode(views.current(), name).isEmpty() && joinWait.hasUnlisted());
+    }
+
+    private Answer get(ApiCall apiCall) throws InterruptedException {
+        awaitListed(apiCall, views, nodes);
         Optional<OtherNode> other = findRemoteNode(apiCall);
         if (other.isPresent()) return ApiCall.json(200, info(other.get()));
         NodeFacts own = requireLocalNode(apiCall);
@@ -208,6 +217,7 @@ public record NodeResources(
     }
 
     private Answer drain(ApiCall apiCall, boolean on) throws InterruptedException {
+        awaitListed(apiCall, views, nodes);
         Optional<OtherNode> other = findRemoteNode(apiCall);
         NodeName name = other.isPresent()
                 ? other.get().name()
@@ -229,7 +239,9 @@ public record NodeResources(
                 .withRequest(apiCall.head()));
         return ApiCall.json(
                 200,
-                other.isPresent() ? info(other.get()) : mapper.toInfo(requireLocalNode(apiCall), on, views.current()));
+                other.isPresent()
+                        ? info(findRemoteNode(apiCall).orElse(other.get()))
+                        : mapper.toInfo(requireLocalNode(apiCall), on, views.current()));
     }
 
     private NodeFacts requireLocalNode(ApiCall apiCall) {

@@ -37,6 +37,25 @@ class ClusterViewsTest {
     }
 
     @Test
+    void shows_a_change_of_the_agent_before_the_following_thread_has_run() {
+        // The following thread needs this lock.
+        synchronized (views) {
+            agent.publish(view(7));
+            assertThat(views.current().version()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void a_member_without_a_report_is_new_only_when_it_is_first_listed() {
+        long beforeListing = System.nanoTime();
+        views.updateOthers(Map.of(N2, node(State.UP, 0.1)));
+        assertThat(views.sinceNewMember()).isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - beforeListing));
+        long afterListing = System.nanoTime();
+        views.updateOthers(Map.of(N2, node(State.UP, 0.2)));
+        assertThat(Duration.ofNanos(System.nanoTime() - afterListing)).isLessThanOrEqualTo(views.sinceNewMember());
+    }
+
+    @Test
     void keeps_the_last_known_nodes_when_membership_updates_stop() throws Exception {
         views.updateOthers(Map.of(N2, node(State.UP, 0.1)));
         agent.publish(view(1));

@@ -19,6 +19,7 @@ import org.carrel.domain.placement.PlacementReply;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
@@ -166,6 +167,19 @@ class RemoteAgentTest extends SessionsContract {
             assertThat(neighbours.current().session(id).orElseThrow().sharing().links())
                     .isEmpty();
         }
+    }
+
+    @Test
+    void a_gateway_shows_a_stop_as_soon_as_it_is_confirmed() throws Exception {
+        SessionId id = startSession();
+        Await.until(
+                "the gateway sees that it is ready",
+                () -> neighbours.current().session(id).orElseThrow().state() instanceof SessionState.Ready);
+        // No report can arrive after this.
+        neighbours.close();
+        sessions.stop(id, new End.Stopped("ada"));
+        assertThat(neighbours.current().session(id).orElseThrow().state().word())
+                .isIn("draining", "ended");
     }
 
     @Test

@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Header;
@@ -69,6 +71,7 @@ import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.carrel.support.FreePort;
 import org.carrel.support.FullProtocol;
+import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +86,7 @@ class RemoteSessionCallsTest {
     @TempDir
     private Path temp;
 
+    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
     private final FakeNode node = new FakeNode() {
         private Metadata present = Metadata.NONE;
 
@@ -90,6 +94,11 @@ class RemoteSessionCallsTest {
         public synchronized Metadata change(Metadata.Change change) {
             present = present.with(change);
             return present;
+        }
+
+        @Override
+        public void drain(boolean on) {
+            drained.complete(on);
         }
 
         @Override
@@ -149,6 +158,38 @@ class RemoteSessionCallsTest {
     @AfterEach
     void close() throws Exception {
         lab.close();
+    }
+
+    @Test
+    void the_peer_port_lists_another_node_while_that_node_is_connected() throws Exception {
+        ClusterTrust third = lab.node("third", ClusterKeyFixture.BOTH_ROLES);
+        try (PeerCalls own = new PeerCalls(owner);
+                PeerCalls other = new PeerCalls(third)) {
+            for (PeerCalls caller : List.of(own, other))
+                new RemoteNode(FullProtocol.PROTOCOL, caller, neighbours, peerServer.address()).drain(false);
+            assertThat(peerServer.connectionAges()).containsKey(third.node()).doesNotContainKey(owner.node());
+        }
+        Await.until("the connection is gone", () -> !peerServer.connectionAges().containsKey(third.node()));
+    }
+
+    @Test
+    void a_gateway_shows_a_drain_as_soon_as_it_is_confirmed() throws Exception {
+        int port = peerServer.address().getPort();
+        OtherNode before = TestMembers.node(2, OtherNode.State.UP, port, Metadata.NONE);
+        OtherNode after = TestMembers.draining(2, port);
+        ViewPublisher members = lab.closeLater(new ViewPublisher());
+        members.publish(new View(1, Map.of(), Map.of(), List.of(), Map.of(before.name(), before)));
+        PeerSessionViews views = lab.closeLater(new PeerSessionViews(
+                new NodeId("0000000000000001"), members, List::of, calls, UserStatuses.NONE, InstantSource.system()));
+        // The delay stands for the gossip.
+        var gossip = drained.thenRunAsync(
+                () -> members.publish(new View(2, Map.of(), Map.of(), List.of(), Map.of(after.name(), after))),
+                CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS));
+        new RemoteNodes(calls, views, members, FullProtocol.PROTOCOL)
+                .at(before.name())
+                .drain(true);
+        assertThat(views.current().others()).containsValue(after);
+        gossip.get();
     }
 
     @Test

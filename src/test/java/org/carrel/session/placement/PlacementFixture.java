@@ -12,11 +12,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.http.RequestId;
+import org.carrel.cluster.WaitingNodes;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -62,6 +64,7 @@ import org.carrel.session.SessionRequest;
 import org.carrel.session.UsedTime;
 import org.carrel.support.FakeNode;
 import org.carrel.support.Stores;
+import org.carrel.support.TestJoins;
 
 /// An in-process cluster whose nodes make real placement decisions but launch no sessions. Each node is also a gateway.
 final class PlacementFixture implements AutoCloseable {
@@ -71,7 +74,7 @@ final class PlacementFixture implements AutoCloseable {
 
     final class Node implements Reservations {
         final NodeName name;
-        private final NodeId id;
+        final NodeId id;
         private final Capacity capacity;
         private final PlacementCallHandler answers;
         final Placements placements;
@@ -83,6 +86,9 @@ final class PlacementFixture implements AutoCloseable {
         /// A hook that runs after the agent has decided and before the response is returned.
         volatile Consumer<PlacementCall> delay = _ -> {};
         volatile boolean joined = true;
+        /// The number of times that the node still denies having joined.
+        final AtomicInteger joinsAfterChecks = new AtomicInteger();
+
         volatile AppReadiness readiness = AppReadiness.READY;
         volatile boolean gateway = true;
         volatile Optional<String> problem = Optional.empty();
@@ -112,11 +118,12 @@ final class PlacementFixture implements AutoCloseable {
             answers.enableQuotaServer(board, appCatalog);
             board.publish(new View(0, Map.of(), Map.of(), List.of(facts()), Map.of()));
             placements = new Placements(new Placements.Parts(
-                    new Placements.Self(name, Map.of(), () -> gateway, () -> joined, () -> Map.of(APP_ID, readiness)),
+                    new Placements.Self(
+                            name, Map.of(), () -> gateway, this::hasJoined, () -> Map.of(APP_ID, readiness)),
                     board,
                     appCatalog,
                     homes,
-                    this::at,
+                    new WaitingNodes(this::at, board::current, joins.joinWait(board::current, InstantSource.system())),
                     PlacementStrategy.SPREAD,
                     user -> new UsedTime.Used(
                             Map.of(APP_ID.value(), usedThisWeek.getOrDefault(user.value(), Duration.ZERO)),
@@ -124,6 +131,10 @@ final class PlacementFixture implements AutoCloseable {
                             Set.of()),
                     grants,
                     InstantSource.system()));
+        }
+
+        private boolean hasJoined() {
+            return joinsAfterChecks.getAndDecrement() <= 0 && joined;
         }
 
         @Override
@@ -289,6 +300,7 @@ final class PlacementFixture implements AutoCloseable {
         }
     };
 
+    final TestJoins joins = new TestJoins();
     final QuotaGrants grants = new GrantStore(Stores.map(GrantStore.TYPE), Accounts.BY_NAME);
     final Map<String, Duration> usedThisWeek = new ConcurrentHashMap<>();
     static final Instant WEEK_ENDS = Instant.parse("2100-01-04T00:00:00Z");

@@ -23,7 +23,7 @@ final class LocationRefresh {
             throws InterruptedException {
         Map<NodeName, OtherNode> asked = new HashMap<>(view.others());
         asked.keySet().retainAll(from);
-        Nodes.Responses<HomeLocations> responses = nodes.all(
+        Nodes.Responses<HomeLocations> responses = nodes.listedIn(
                 new View(0, Map.of(), Map.of(), List.of(), asked),
                 TIMEOUT,
                 node -> node.api(HomeService.class).locations());

@@ -30,9 +30,22 @@ public record BuildNodes(PublishPeers others, boolean buildsLocally) {
     interface Offer {
         Optional<String> sendTo(NodeName node, PublishService service) throws IOException, InterruptedException;
     }
-    /// Returns the first node that starts the build.
+
+    /// Returns the first node that starts the build. If no node does, waits for the nodes that are joining.
     /// @throws PublishRefusal with the nodes' reasons, if none does
     NodeName offer(Offer offer) throws PublishRefusal, InterruptedException {
+        // Checked first, because a node may finish joining while the others are asked.
+        boolean isEarly = others.isAnyJoining();
+        try {
+            return offerNow(offer);
+        } catch (PublishRefusal refused) {
+            if (!isEarly) throw refused;
+            others.awaitJoiningNodes();
+            return offerNow(offer);
+        }
+    }
+
+    private NodeName offerNow(Offer offer) throws PublishRefusal, InterruptedException {
         List<String> refusals = new ArrayList<>();
         for (NodeName builder : builders()) {
             try {
@@ -53,6 +66,7 @@ public record BuildNodes(PublishPeers others, boolean buildsLocally) {
 
     /// Returns the versions of a tool on the builders. Unreachable nodes and older Carrel versions are left out.
     List<String> toolVersions(String tool) throws InterruptedException {
+        others.awaitJoiningNodes();
         List<Callable<List<String>>> queries = builders().stream()
                 .limit(MAX_QUERIED_NODES)
                 .<Callable<List<String>>>map(node -> () -> others.at(node).toolVersions(tool))

@@ -18,8 +18,16 @@ public record PublishPeers(Supplier<ContentPeers> peers) {
     }
 
     /// @param name the name of any node, including this one
-    PublishService at(NodeName name) throws IOException, InterruptedException {
-        return peers.get().at(name).api(PublishService.class);
+    PublishService at(NodeName name) throws IOException {
+        return peers.get().nodes().at(name).api(PublishService.class);
+    }
+
+    boolean isAnyJoining() {
+        return peers.get().nodes().joinWait().isAnyJoining();
+    }
+
+    void awaitJoiningNodes() throws InterruptedException {
+        peers.get().nodes().joinWait().awaitWhile(this::isAnyJoining);
     }
 
     /// Returns the other nodes that are not marked as unreachable, in random order.

@@ -243,6 +243,19 @@ class PublishedAppsTest {
     }
 
     @Test
+    void a_deployment_waits_for_the_report_of_a_builder_that_has_just_joined() throws Exception {
+        lab.node(1).hasEngine = true;
+        lab.node(2).hasEngine = true;
+        lab.node(3).hasReported = false;
+        int version =
+                at(1).upload(BEN, "tides", PublishingFixture.bundle("one")).id();
+        lab.node(1).joins.sinceNewMember = Duration.ZERO;
+        lab.node(1).joins.afterWait(() -> lab.node(3).hasReported = true);
+        Deployment deployment = at(1).deploy(BEN, "tides", OptionalInt.of(version), true);
+        assertThat(awaitEnd(1, deployment).deployment().outcome().error()).isEmpty();
+    }
+
+    @Test
     void nodes_with_an_engine_neither_build_nor_receive_an_app() throws Exception {
         lab.node(1).hasEngine = true;
         lab.node(2).hasEngine = true;

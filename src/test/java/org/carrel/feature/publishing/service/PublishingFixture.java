@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -31,6 +32,8 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.Node;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.WaitingNodes;
 import org.carrel.cluster.content.ContentArea;
 import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.content.ContentSource;
@@ -67,6 +70,7 @@ import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TarGz;
 import org.carrel.support.TestClock;
+import org.carrel.support.TestJoins;
 import org.carrel.support.TestMembers;
 import org.carrel.support.TestRequest;
 
@@ -190,7 +194,10 @@ final class PublishingFixture implements AutoCloseable {
         final Publishing publishing;
         final ItemRights items;
         final EnvironmentBuilder environments;
-        final PublishPeers others = new PublishPeers(() -> new ContentPeers(this::current, this::at, List::of));
+        final TestJoins joins = new TestJoins();
+        private final Nodes nodes =
+                new WaitingNodes(this::at, this::current, joins.joinWait(this::current, InstantSource.system()));
+        final PublishPeers others = new PublishPeers(() -> new ContentPeers(this::current, nodes, List::of));
         final FakeAgent agent = new FakeAgent(100);
         /// Whether the node is partitioned from all other nodes.
         volatile boolean isPartitioned;

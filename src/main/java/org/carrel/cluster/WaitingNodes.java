@@ -1,0 +1,46 @@
+package org.carrel.cluster;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.domain.machine.NodeName;
+
+/// Makes calls to nodes wait while the nodes are joining and cannot be called yet.
+/// @param direct fails at once if a node's address is unknown
+public record WaitingNodes(Nodes direct, Supplier<View> views, JoinWait joinWait) implements Nodes {
+    @Override
+    public Node at(NodeName name) throws IOException {
+        try {
+            joinWait.awaitWhile(() -> lacksAddress(name) && joinWait.isJoining(name));
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for node " + name + " to join");
+        }
+        return direct.at(name);
+    }
+
+    @Override
+    public <T> Responses<T> all(View view, Duration timeout, Query<T> query) throws InterruptedException {
+        joinWait.awaitWhile(() -> joinWait.hasUnlisted() || joinWait.lacksReport() || hasReturningNode());
+        return listedIn(views.get(), timeout, query);
+    }
+
+    @Override
+    public <T> Responses<T> listedIn(View view, Duration timeout, Query<T> query) throws InterruptedException {
+        return direct.listedIn(view, timeout, query);
+    }
+
+    private boolean lacksAddress(NodeName name) {
+        View view = views.get();
+        OtherNode node = view.others().get(name);
+        return node == null ? !view.hasNode(name) : node.hint().isEmpty();
+    }
+
+    private boolean hasReturningNode() {
+        return views.get().others().values().stream()
+                .anyMatch(node -> node.state() == OtherNode.State.UNREACHABLE && joinWait.isJoining(node.name()));
+    }
+}
