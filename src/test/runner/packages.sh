@@ -111,5 +111,9 @@ install_packages() {
         sleep $((attempt * 5))
         attempt=$((attempt + 1))
     done
-    with_progress 'installing with apt-get' "$TARGET/apt.log" apt install "$@"
+    # man-db's trigger can take minutes, and does nothing without its flag file. SystemPackages uses the same hooks.
+    flag=/var/lib/man-db/auto-update
+    with_progress 'installing with apt-get' "$TARGET/apt.log" apt \
+        -o "DPkg::Pre-Invoke::=mv $flag $flag.carrel 2>/dev/null || true" \
+        -o "DPkg::Post-Invoke::=mv $flag.carrel $flag 2>/dev/null || true" install "$@"
 }

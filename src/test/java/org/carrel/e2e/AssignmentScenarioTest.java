@@ -71,9 +71,9 @@ class AssignmentScenarioTest {
             RunningCarrel failing = nodes.get((nodes.indexOf(surviving) + 1) % nodes.size());
             Browser browser = Chromium.launchShell(playwright);
             Page lecturer = newPage(browser);
-            Map<String, String> links = importClass(lecturer, failing);
+            Map<String, String> links = importClass(lecturer, failing, "Broken", STUDENTS);
             String course = URI.create(lecturer.url()).getPath();
-            handOut(lecturer);
+            handOut(lecturer, STUDENTS);
             JsonNode assignment =
                     surviving.get("ada", "/api/v1" + course + "/assignments").at("/items/0");
             String folder = assignment.get("folder").asText();
@@ -126,18 +126,20 @@ class AssignmentScenarioTest {
         }
     }
 
-    /// Returns the students' password links by user name.
-    private static Map<String, String> importClass(Page page, RunningCarrel gateway) {
+    /// Lets `ada` schedule a course, and import the students `s0`, `s1` and so on.
+    /// @param app the title of the course's app
+    /// @return the students' password links by user name
+    static Map<String, String> importClass(Page page, RunningCarrel gateway, String app, int students) {
         PortalSignInSteps.signIn(page, gateway, "ada");
         page.getByText("Courses").press("Enter");
         press(page, "Schedule a course");
         page.fill("#course-title", "Statistics");
-        page.fill("[name=people]", Integer.toString(STUDENTS));
-        page.getByLabel("Broken").check();
+        page.fill("[name=people]", Integer.toString(students));
+        page.getByLabel(app).check();
         press(page, "Save");
         page.getByText("Open course").press("Enter");
         press(page, "Import class list");
-        String export = IntStream.range(0, STUDENTS)
+        String export = IntStream.range(0, students)
                 .mapToObj(i -> "Student,\"Nö %d\",s%d@uni.example,\n".formatted(i, i))
                 .collect(Collectors.joining("", "\uFEFF\"First name\",\"Last name\",\"Email address\",Groups\n", ""));
         page.setInputFiles(
@@ -145,13 +147,14 @@ class AssignmentScenarioTest {
                 new FilePayload("courseid_2_participants.csv", "text/csv", export.getBytes(StandardCharsets.UTF_8)));
         press(page, "Preview");
         enterPassword(page);
-        press(page, "Import " + STUDENTS + " users");
+        press(page, "Import " + students + " users");
         String table = page.locator("dialog textarea").inputValue();
         page.keyboard().press("Escape");
         return table.lines().map(line -> line.split("\t")).collect(Collectors.toMap(it -> it[0], it -> it[2]));
     }
 
-    private static void handOut(Page page) throws IOException {
+    /// Hands out the lecturer's folder `week1`.
+    static void handOut(Page page, int students) throws IOException {
         press(page, "Hand out a folder");
         page.fill("#assignment-name", "Week <b>1");
         page.fill("#assignment-deadline", LocalDate.now(ZoneOffset.UTC).plusDays(7) + "T12:00");
@@ -161,7 +164,7 @@ class AssignmentScenarioTest {
         assertUsable(page, "handout");
         page.fill("#assignment-folder", "week1");
         page.keyboard().press("Enter");
-        awaitText(page, "Handed out to " + STUDENTS + " of " + STUDENTS);
+        awaitText(page, "Handed out to " + students + " of " + students);
         assertThat(page.locator(".assignment h3")).hasText("Week <b>1");
     }
 
@@ -196,11 +199,11 @@ class AssignmentScenarioTest {
         awaitText(page, "Collected from " + (STUDENTS - 1) + " students");
     }
 
-    private static String text(ZipFile zip, String name) throws IOException {
+    static String text(ZipFile zip, String name) throws IOException {
         return new String(zip.getInputStream(zip.getEntry(name)).readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    private static void upload(RunningCarrel gateway, String user, String path, String text) throws Exception {
+    static void upload(RunningCarrel gateway, String user, String path, String text) throws Exception {
         var response = gateway.send(
                 user, "POST", "/api/v1/files/content?path=" + URLEncoder.encode(path, StandardCharsets.UTF_8), text);
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);

@@ -241,7 +241,7 @@ class ContentCallsCarrelTest {
         return new PublishClient(node.portal(), client.key());
     }
 
-    private static Map<String, String> pin(String data) {
+    static Map<String, String> pin(String data) {
         return Map.of(
                 "manifest.json",
                 "{\"metadata\": {\"appmode\": \"static\", \"content_category\": \"pin\"}}",

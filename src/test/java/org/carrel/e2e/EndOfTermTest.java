@@ -40,8 +40,8 @@ class EndOfTermTest {
         try (LocalCluster cluster = new LocalCluster("127.0.168.", 2, _ -> "", settings)) {
             n1 = cluster.nodes().getFirst();
             n2 = cluster.nodes().getLast();
-            addUser("invited", "stats");
-            addUser("boss", "stats", "admin");
+            addUser(n1, "invited", "stats");
+            addUser(n1, "boss", "stats", "admin");
             addUserWithFiles(n1, "cleo", "stats");
             addUserWithFiles(n2, "dora", "stats");
             addUserWithFiles(n1, "emil", "stats", "lab");
@@ -68,7 +68,7 @@ class EndOfTermTest {
             assertThat(archive(1)).contains("Could not remove dora");
             Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("rw-------"));
             assertThat(archive(0)).contains("Removed 1 of 1");
-            assertArchived("dora");
+            assertArchived(archives, "dora");
             awaitErased(n1, "dora");
             awaitErased(n2, "dora");
             assertThat(homes(n1).resolve("emil").resolve(NOTES)).hasContent("emil");
@@ -81,7 +81,7 @@ class EndOfTermTest {
         RunningCarrel.await("n2 is down", () -> !"up".equals(n1.nodeStates().get("n2")));
         assertThat(archive(1))
                 .contains("Removed 1 of 3", "Could not remove invited", "Could not remove dora: n2 is not responding");
-        assertArchived("cleo");
+        assertArchived(archives, "cleo");
         endTerm(0, "old", "--delete", "--yes");
         awaitErased(n1, "cleo");
         awaitErased(n1, "finn");
@@ -99,7 +99,7 @@ class EndOfTermTest {
         return result.output();
     }
 
-    private void assertArchived(String user) throws Exception {
+    static void assertArchived(Path archives, String user) throws Exception {
         Path unpacked = Files.createDirectory(archives.resolve(user));
         try (DirectoryStream<Path> files = Files.newDirectoryStream(archives, user + "-*.tar.gz")) {
             ThreeMachines.run("tar", "-xzf", files.iterator().next(), "-C", unpacked);
@@ -108,7 +108,7 @@ class EndOfTermTest {
         assertThat(Files.readSymbolicLink(unpacked.resolve("link"))).hasToString(NOTES);
     }
 
-    private static void awaitErased(RunningCarrel node, String user) throws Exception {
+    static void awaitErased(RunningCarrel node, String user) throws Exception {
         Await.until("the files of " + user + " are deleted", Duration.ofMinutes(1), () -> {
             try (Stream<Path> all = Files.list(homes(node))) {
                 return all.noneMatch(it -> it.getFileName().toString().contains(user));
@@ -117,15 +117,20 @@ class EndOfTermTest {
     }
 
     private void addUserWithFiles(RunningCarrel node, String user, String... groups) throws Exception {
-        addUser(user, groups);
+        addUser(n1, user, groups);
         n1.startAt(node == n1 ? "n1" : "n2", user, "desk", "default");
+        writeFiles(node, user);
+    }
+
+    /// Writes the files that `assertArchived` expects into an existing home.
+    static void writeFiles(RunningCarrel node, String user) throws IOException {
         Path home = homes(node).resolve(user);
         Files.setOwner(Files.writeString(home.resolve(NOTES), user), Files.getOwner(home));
         Files.createSymbolicLink(home.resolve("link"), Path.of(NOTES));
     }
 
-    private void addUser(String user, String... groups) throws IOException {
-        ApiClient.withPassword(ServerAddress.parse(n1.portal()), "admin", RunningCarrel.PASSWORD.toCharArray())
+    static void addUser(RunningCarrel gateway, String user, String... groups) throws IOException {
+        ApiClient.withPassword(ServerAddress.parse(gateway.portal()), "admin", RunningCarrel.PASSWORD.toCharArray())
                 .post(
                         ApiProtocol.USERS,
                         Map.of("user", user, "password", RunningCarrel.PASSWORD, "groups", List.of(groups)));

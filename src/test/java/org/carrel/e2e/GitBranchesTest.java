@@ -78,7 +78,10 @@ class GitBranchesTest {
         Files.writeString(
                 file,
                 Files.readString(file)
-                        .replace("  stub:", "  auto: " + app("follow: 5s, ") + "  manual: " + app("") + "  stub:"));
+                        .replace(
+                                "  stub:",
+                                "  auto: " + app(repository, "follow: 5s, ") + "  manual: " + app(repository, "")
+                                        + "  stub:"));
         run(0, "apply", "--yes");
         assertServed("auto", first, "v1", "n1", "n2");
         awaitCommit(n1, "manual", first, "n1", "n2");
@@ -158,7 +161,8 @@ class GitBranchesTest {
         assertThat(n1.get("admin", "/api/v1/audit").toString()).contains("branch-requested", "branch-deployed", newest);
     }
 
-    private String app(String more) {
+    /// Returns the settings of an app that responds with the repository's file `app/version`.
+    static String app(Path repository, String more) {
         return StubApp.settings("source: " + repository
                         + ", branch: main, folder: app, prepare: [sh, prepare.sh], working-copy: false, " + more)
                 .replace("nok));", "n).`cat version`);");
@@ -177,8 +181,7 @@ class GitBranchesTest {
         }
     }
 
-    private static void awaitCommit(RunningCarrel gateway, String app, String commit, String... nodes)
-            throws Exception {
+    static void awaitCommit(RunningCarrel gateway, String app, String commit, String... nodes) throws Exception {
         Await.until(
                 app + " has commit " + commit + " on " + List.of(nodes),
                 Duration.ofMinutes(2),

@@ -10,15 +10,11 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
-import jakarta.mail.internet.MimeMessage;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.base.json.Json;
 import org.carrel.support.Chromium;
@@ -72,7 +68,7 @@ class JobsPageTest {
             page.navigate(carrel.portal());
             PortalSignInSteps.submit(page, "ada");
             page.locator("a[href='/jobs']").waitFor();
-            confirmAddress();
+            confirmAddress(carrel, smtp, "ada");
             run("sh", "-c", CREATE_FILES, NOTEBOOK_NAME, NOTEBOOK).assertExit(0);
 
             runFiles();
@@ -84,10 +80,12 @@ class JobsPageTest {
         }
     }
 
-    private void confirmAddress() throws Exception {
-        carrel.send("ada", "POST", "/api/v1/report-address", Json.text(Map.of("address", "ada@lab.example")));
-        String code = awaitEmail("Confirm").replaceFirst("(?s).*confirm=(\\S+).*", "$1");
-        carrel.send("ada", "POST", "/api/v1/report-address/confirmation", Json.text(Map.of("code", code)));
+    /// Makes `USER@lab.example` the address for the user's jobs and reports.
+    static void confirmAddress(RunningCarrel carrel, SmtpServer smtp, String user) throws Exception {
+        String address = user + "@lab.example";
+        carrel.send(user, "POST", "/api/v1/report-address", Json.text(Map.of("address", address)));
+        String code = smtp.awaitText("Subject: Confirm", address).replaceFirst("(?s).*confirm=(\\S+).*", "$1");
+        carrel.send(user, "POST", "/api/v1/report-address/confirmation", Json.text(Map.of("code", code)));
     }
 
     private void runFiles() throws Exception {
@@ -100,7 +98,7 @@ class JobsPageTest {
 
     private void openLogFromEmail() throws Exception {
         assertThat(runFile("model.R").locator(".c-exit")).hasText("3");
-        String text = awaitEmail("Job failed: model.R");
+        String text = smtp.awaitText("Subject: Job failed: model.R");
         assertThat(text).contains("Exit status: 3");
         page.navigate(carrel.portal() + text.substring(text.indexOf("/jobs?")).strip());
         assertThat(page.locator("dialog .log")).containsText("no data");
@@ -133,7 +131,7 @@ class JobsPageTest {
             run("touch", "morning").assertExit(0);
             assertThat(job.assertExit(9).output()).isEqualTo("evening\n");
         }
-        assertThat(awaitEmail("Job failed: restart.sh")).contains("Exit status: 9");
+        assertThat(smtp.awaitText("Subject: Job failed: restart.sh")).contains("Exit status: 9");
         assertThat(smtp.mails())
                 .noneMatch(it -> it.contains("night.sh"))
                 .filteredOn(it -> it.contains("model.R"))
@@ -145,6 +143,12 @@ class JobsPageTest {
         openForm(name, "Run as a job");
         assertThat(Tables.row(page, "data.csv")).not().containsText("Run as a job");
         if (name.equals(NOTEBOOK_NAME)) assertUsable("form");
+        return submitForm(page);
+    }
+
+    /// Submits the open form of *Run as a job*.
+    /// @return the job's row
+    static Locator submitForm(Page page) {
         page.locator("#job-hours").fill("2");
         page.keyboard().press("Enter");
         assertThat(page.locator("dialog[open]")).containsText("2 h");
@@ -167,19 +171,16 @@ class JobsPageTest {
     }
 
     private ClientCommand run(String... command) throws Exception {
-        return new ClientCommand(
-                carrel.portal(),
-                carrel.token("ada"),
-                Stream.concat(Stream.of("run", "--wait", "--queue", "lab", "--"), Stream.of(command))
-                        .toArray(String[]::new));
+        return runAs(carrel, "ada", command);
     }
 
-    private String awaitEmail(String subject) throws Exception {
-        Predicate<String> isWanted = mail -> mail.contains("Subject: " + subject);
-        RunningCarrel.await(subject, () -> smtp.mails().stream().anyMatch(isWanted));
-        byte[] mail =
-                smtp.mails().stream().filter(isWanted).findFirst().orElseThrow().getBytes(StandardCharsets.UTF_8);
-        return (String) new MimeMessage(null, new ByteArrayInputStream(mail)).getContent();
+    /// Runs a job with the app `lab`.
+    static ClientCommand runAs(RunningCarrel carrel, String user, String... command) throws Exception {
+        return new ClientCommand(
+                carrel.portal(),
+                carrel.token(user),
+                Stream.concat(Stream.of("run", "--wait", "--queue", "lab", "--"), Stream.of(command))
+                        .toArray(String[]::new));
     }
 
     private void assertUsable(String name) throws IOException {

@@ -92,15 +92,19 @@ class LoadHistoryTest {
     private static void checkStartsSurviveHotRestart(RunningCarrel one, RunningCarrel two) throws Exception {
         one.startAt("n2", "ada", "stub", "default");
         one.requestSession("ben", "{\"app\":\"broken\",\"node\":\"n2\"}");
-        Await.until("both starts are recorded", () -> total(one, "starts") == 1 && total(one, "failedStarts") == 1);
+        Await.until(
+                "both starts are recorded", () -> total(one, 1, "starts") == 1 && total(one, 1, "failedStarts") == 1);
         two.upgrade();
         Await.until(
-                "the new process has both starts", () -> total(one, "starts") == 1 && total(one, "failedStarts") == 1);
+                "the new process has both starts",
+                () -> total(one, 1, "starts") == 1 && total(one, 1, "failedStarts") == 1);
     }
 
-    private static int total(RunningCarrel gateway, String field) throws Exception {
+    /// @param node the node's position in the response
+    static int total(RunningCarrel gateway, int node, String field) throws Exception {
         int total = 0;
-        for (JsonNode count : gateway.get("admin", API).at("/items/1/history/" + field)) total += count.asInt();
+        for (JsonNode count : gateway.get("admin", API).at("/items/" + node + "/history/" + field))
+            total += count.asInt();
         return total;
     }
 

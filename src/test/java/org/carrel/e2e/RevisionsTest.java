@@ -213,7 +213,7 @@ class RevisionsTest {
     }
 
     /// Adds an app that starts only if its session can read the app's files.
-    private static void addApp(RunningCarrel node, String name) throws IOException {
+    static void addApp(RunningCarrel node, String name) throws IOException {
         Path app = PrivateDirectory.makeReadable(node.apps().resolve(name));
         String settings = StubApp.settings("").replace("use sigtrap", "open(F,q(carrel.yaml))||die;use sigtrap");
         AtomicFile.replace(app.resolve("carrel.yaml"), settings.getBytes(StandardCharsets.UTF_8), "rw-r--r--");

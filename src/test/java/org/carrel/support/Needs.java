@@ -45,6 +45,7 @@ public @interface Needs {
         PIP("Debian's pip package"),
         VENV("Debian's venv package"),
         DJANGO("Debian's Django package"),
+        WERKZEUG("Debian's Werkzeug package"),
         GIT("Git"),
         SSH_SERVER("dropbear and ssh"),
         RSYNC("rsync"),

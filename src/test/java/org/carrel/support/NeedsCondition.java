@@ -72,6 +72,7 @@ final class NeedsCondition implements ExecutionCondition {
                 Stream.of(11, 12, 13, 14).anyMatch(minor -> exists("/usr/lib/python3." + minor + "/ensurepip"));
             case PIP -> exists("/usr/lib/python3/dist-packages/pip");
             case DJANGO -> exists("/usr/lib/python3/dist-packages/django");
+            case WERKZEUG -> exists("/usr/lib/python3/dist-packages/werkzeug");
             case GIT -> exists("/usr/bin/git");
             case SSH_SERVER -> exists("/usr/sbin/dropbear") && exists("/usr/bin/ssh");
             case RSYNC -> exists("/usr/bin/rsync");

@@ -1,6 +1,8 @@
 package org.carrel.support;
 
+import jakarta.mail.internet.MimeMessage;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -8,17 +10,23 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
 /// A mail server on a loopback port that records the messages it receives. It implements enough of SMTP (RFC 5321) for
 /// a client to send one message. With a certificate, it also supports STARTTLS and authentication.
 public final class SmtpServer implements AutoCloseable {
+    /// Carrel sends an alert only after it has lasted a minute, and sends at most one such email a minute.
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
     private final ServerSocket listener;
     private final Optional<SSLContext> tls;
     private final List<String> commands = new CopyOnWriteArrayList<>();
@@ -48,6 +56,17 @@ public final class SmtpServer implements AutoCloseable {
     /// Returns the received messages, including their headers.
     public List<String> mails() {
         return List.copyOf(mails);
+    }
+
+    /// Waits for a message whose headers and text contain all the parts.
+    /// @return the decoded text of the first such message
+    public String awaitText(String... parts) throws Exception {
+        // Quoted-printable encoding breaks long lines.
+        Predicate<String> isWanted = mail -> Stream.of(parts).allMatch(mail.replace("=\r\n", "")::contains);
+        Await.until(
+                "an email with " + List.of(parts), TIMEOUT, () -> mails.stream().anyMatch(isWanted));
+        byte[] mail = mails.stream().filter(isWanted).findFirst().orElseThrow().getBytes(StandardCharsets.UTF_8);
+        return (String) new MimeMessage(null, new ByteArrayInputStream(mail)).getContent();
     }
 
     /// Responds to the next occurrence of a command with the given line.

@@ -48,6 +48,7 @@ public final class QuotasFixture implements FormerCopies, TermService.HomeReader
     public volatile HomeLocations locations = HomeLocations.EMPTY;
     public volatile HomeLabel homeLabel = HomeLabel.NONE;
     public volatile List<FileEntry> homeEntries = List.of();
+    public volatile List<String> unreadFiles = List.of();
     public boolean hasEngineApps;
     private final DiskUseService use;
 
@@ -90,7 +91,7 @@ public final class QuotasFixture implements FormerCopies, TermService.HomeReader
     @Override
     public List<String> pack(AccountId account, OutputStream to) throws IOException {
         LabelHeader.write(homeLabel, to);
-        return List.of();
+        return unreadFiles;
     }
 
     public List<Route> routes(Audit audit) {

@@ -256,6 +256,13 @@ class TermServiceTest {
     }
 
     @Test
+    void a_user_whose_archive_lacks_an_unreadable_file_is_not_removed() throws Exception {
+        fixture.unreadFiles = List.of("thesis.Rmd");
+        AccountId ada = archiveOn("n1");
+        assertThatThrownBy(() -> terms.remove(STATS, ada, true)).hasMessageContaining("incomplete");
+    }
+
+    @Test
     void a_user_with_the_only_copy_of_collected_assignments_is_kept() throws Exception {
         AccountId ada = add("ada", "stats");
         fixture.collectors.add(ada);
