@@ -3,6 +3,7 @@ package org.carrel.e2e;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Playwright;
+import java.util.function.Function;
 import org.carrel.support.Chromium;
 
 /// Runs the Carrel demo together with a browser.
@@ -12,8 +13,12 @@ final class DemoInBrowser implements AutoCloseable {
     private final Browser browser;
 
     DemoInBrowser() throws Exception {
+        this(Chromium::launch);
+    }
+
+    DemoInBrowser(Function<Playwright, Browser> launcher) throws Exception {
         playwright = Chromium.playwright();
-        browser = Chromium.launch(playwright);
+        browser = launcher.apply(playwright);
         carrel = RunningCarrel.demo();
     }
 

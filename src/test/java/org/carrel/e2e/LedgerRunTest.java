@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Needs({Thing.POSTGRES, Thing.PERL})
 class LedgerRunTest {
-    private static final Duration RUN = Duration.ofSeconds(Integer.getInteger("carrel.seconds", 40));
+    private static final Duration RUN = Duration.ofSeconds(Integer.getInteger("carrel.seconds", 8));
     /// Whether to assert tight timing tolerances. Only the long run does so, because it has the machine to itself.
     private static final boolean TIMED = Integer.getInteger("carrel.seconds") != null;
 

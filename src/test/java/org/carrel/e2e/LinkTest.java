@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterAll;
@@ -48,7 +49,7 @@ class LinkTest {
 
     @BeforeAll
     void open() throws Exception {
-        demo = new DemoInBrowser();
+        demo = new DemoInBrowser(Chromium::launchShell);
         carrel = demo.carrel;
         TestApp.install(carrel, "link/desk");
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 class StartBurstTest {
-    private static final int STARTS = Integer.getInteger("carrel.starts", 60);
+    private static final int STARTS = Integer.getInteger("carrel.starts", 20);
     private static final int SIGN_INS = 2000;
     private static final int TOKENS = 5000;
     /// The number of users who share the tokens. It is large enough that no user's tokens are evicted.

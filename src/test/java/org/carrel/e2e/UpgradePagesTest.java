@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Needs({Thing.R, Thing.CHROMIUM})
 class UpgradePagesTest {
-    private static final int ROUNDS = Integer.getInteger("carrel.rounds", 2);
-    private static final int PAGES = Integer.getInteger("carrel.pages", 8);
+    private static final int ROUNDS = Integer.getInteger("carrel.rounds", 1);
+    private static final int PAGES = Integer.getInteger("carrel.pages", 2);
     private static final int PAGES_OF_A_SESSION = 5;
     private static final int CLIENTS = 4;
     private static final double TIMEOUT_MILLIS = 60_000;

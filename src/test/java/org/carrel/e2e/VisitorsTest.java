@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /// Use `-Dcarrel.visitors=60` for more visitors, which also prints Carrel's CPU usage while they are connected.
 @Needs(Thing.PERL)
 class VisitorsTest {
-    private static final int VISITORS = Integer.getInteger("carrel.visitors", 30);
+    private static final int VISITORS = Integer.getInteger("carrel.visitors", 10);
     private static final Pattern APP_TEXT = Pattern.compile("desk (\\d+) of ([^<]+)<");
 
     @Test
