@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.carrel</groupId>
   <artifactId>carrel</artifactId>
-  <version>0.17.0</version>
+  <version>0.18.0</version>
   <name>Carrel</name>
   <description>Multi-user server for Shiny, Jupyter and RStudio sessions</description>
   <licenses>

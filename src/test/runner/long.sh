@@ -89,7 +89,7 @@ script() {
 need_root() { is_root || die "the scenario $scenario must be run as root"; }
 
 # The releases to upgrade from, newest first. The variable CARREL_TEST_RELEASE selects others.
-RELEASES=${CARREL_TEST_RELEASE:-16089a64 c597d6f5}
+RELEASES=${CARREL_TEST_RELEASE:-7f3c8ddc 16089a64 c597d6f5}
 
 # Runs a command once for each release, or with --small only for the newest one.
 from_each_release() { # the command, which gets from=DIRECTORY as its last argument

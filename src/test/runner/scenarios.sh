@@ -40,10 +40,10 @@ scenario_upgrades() {
 # Upgrade three nodes from each release under open pages, and revoke rights while versions are mixed.
 scenario_upgrade_from_release() { from_each_release junit ClusterInUseTest,MixedVersionsTest; }
 
-# Call Carrel from a run and an API on an agent, through restarts and beside a gateway of the last release.
+# Call Carrel from a run and an API on an agent, through restarts and beside a gateway of 0.10.0.
 scenario_content_keys() {
     need_packages python3-werkzeug python3-pip
-    build_release "$ROOT" "${RELEASES%% *}"
+    build_release "$ROOT" 16089a64
     junit ContentCallsCarrelTest "from=$older"
 }
 
@@ -65,11 +65,11 @@ scenario_swap() {
     only_long junit StarterLauncherTest,DockerLauncherTest
 }
 
-# Let Jupyter and Shiny sleep: through restarts, behind a gateway of the last release, and under Docker.
+# Let Jupyter and Shiny sleep: through restarts, behind a gateway of 0.10.0, and under Docker.
 scenario_sleep() {
     need_root
     need_packages jq rsync jupyter-notebook python3-ipykernel
-    build_release "$ROOT" "${RELEASES%% *}"
+    build_release "$ROOT" 16089a64
     junit SleepScenarioTest "from=$older"
 }
 
@@ -323,9 +323,9 @@ scenario_container_kinds() {
 # A lecturer imports and helps a class in a browser, and cannot sign in as a student.
 scenario_lecturer() { junit LecturerScenarioTest; }
 
-# A student resets a forgotten password on two gateways, and beside a gateway of the last release.
+# A student resets a forgotten password on two gateways, and beside a gateway of 0.10.0.
 scenario_forgotten_password() {
-    build_release "$ROOT" "${RELEASES%% *}"
+    build_release "$ROOT" 16089a64
     junit ForgottenPasswordTest "from=$older"
 }
 

@@ -30,8 +30,9 @@ public final class CoreKeys {
             .declare("defaults", oneOf(Defaults.versions()))
             .describeDefault("the installation's first version")
             .scope(SettingScope.LOCAL)
-            .help("The version whose defaults apply: `0.10` (also for all earlier versions) or `0.11`. Set it"
-                    + " on every node. A value that you set yourself always takes precedence.");
+            .help("The version whose defaults apply: `0.10` (also for all earlier versions), `0.11` (up to version"
+                    + " 0.17) or `0.18`. Set it on every node. A value that you set yourself always"
+                    + " takes precedence.");
     static final Setting<List<Listen>> LISTEN = TOP_LEVEL
             .declare("listen", listOf(parsedBy(Listen::of)))
             .byDefault(List.of(new Listen("127.0.0.1", 8080)), "127.0.0.1:8080")

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Finds the accepted settings keys by loading settings files and checking which keys are reported as unknown.
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
 /// also contains `a: b`.
 final class SettingsFacts {
     private static final String NO_KEY = "no-such-key";
+    /// A report has at most 100 findings, and other errors need room too.
+    private static final int WORDS_PER_FILE = 50;
     /// Sections whose keys depend on other keys.
     private static final Map<String, List<String>> VARIANTS = Map.of(
             "sign-in.providers.", List.of("NAME[kind=oidc]", "NAME[kind=ldap]", "NAME[kind=pam]", "NAME[kind=header]"));
@@ -42,8 +45,7 @@ final class SettingsFacts {
         return settings.facts;
     }
 
-    /// Finds all keys by trying every word from the first column of the guide's tables in every section. This is
-    /// slow.
+    /// Finds all keys by trying every word from the first column of the guide's tables in every section.
     static InterfaceFacts discover(Path directory) throws IOException {
         SettingsFacts settings = new SettingsFacts(directory);
         settings.explore("", candidatesInGuide());
@@ -53,36 +55,56 @@ final class SettingsFacts {
     /// @param section the section's path with a trailing dot, or empty for the top level
     private void explore(String section, Set<String> candidates) throws IOException {
         if (reportsUnknownKeys(section)) {
-            for (String word : candidates) if (addIfAccepted(section + word)) explore(section + word + ".", candidates);
+            for (String word : possibleKeys(section, candidates))
+                if (addIfAccepted(section + word)) explore(section + word + ".", candidates);
         } else if (!section.matches(".*NAME[^.]*\\."))
             for (String name : VARIANTS.getOrDefault(section, List.of("NAME")))
                 explore(section + name + ".", candidates);
+    }
+
+    /// Rules out most words with a few files, because a file for each word and section takes many minutes. One key can
+    /// make another key unknown, so a word is ruled out only by a file in which every word is unknown.
+    private Set<String> possibleKeys(String section, Set<String> candidates) throws IOException {
+        Set<String> possible = new TreeSet<>(candidates);
+        for (List<String> words : candidates.stream()
+                .gather(Gatherers.windowFixed(WORDS_PER_FILE))
+                .toList()) {
+            Set<String> unknown = new TreeSet<>(words);
+            boolean hasShrunk = true;
+            while (hasShrunk) hasShrunk = unknown.retainAll(unknownKeys(section, unknown));
+            possible.removeAll(unknown);
+        }
+        return possible;
     }
 
     /// Records the key if it is accepted. The absence of an error counts only if a made-up key in the same section
     /// is reported as unknown.
     private boolean addIfAccepted(String key) throws IOException {
         int start = key.lastIndexOf('.') + 1;
-        boolean accepted =
-                !unknownKeys(key).contains(key.substring(start)) && reportsUnknownKeys(key.substring(0, start));
+        String section = key.substring(0, start);
+        boolean accepted = !isUnknown(section, key.substring(start)) && reportsUnknownKeys(section);
         if (accepted) facts.add(key, "settings key");
         return accepted;
     }
 
     private boolean reportsUnknownKeys(String section) throws IOException {
-        if (!strictSections.contains(section) && unknownKeys(section + NO_KEY).contains(NO_KEY))
-            strictSections.add(section);
+        if (!strictSections.contains(section) && isUnknown(section, NO_KEY)) strictSections.add(section);
         return strictSections.contains(section);
     }
 
-    private List<String> unknownKeys(String key) throws IOException {
+    private boolean isUnknown(String section, String word) throws IOException {
+        return unknownKeys(section, Set.of(word)).contains(word);
+    }
+
+    private List<String> unknownKeys(String path, Set<String> words) throws IOException {
         ObjectNode settings = JsonNodeFactory.instance.objectNode();
         ObjectNode section = settings;
-        for (String part : DOT.splitAsStream(key).toList()) {
+        for (String part : DOT.splitAsStream(path).filter(it -> !it.isEmpty()).toList()) {
             ObjectNode inner = section.putObject(part.startsWith("NAME") ? "zzz" : part);
             NEIGHBOR.matcher(part).results().forEach(pair -> inner.put(pair.group(1), pair.group(2)));
             section = inner;
         }
+        words.forEach(section::putObject);
         Files.writeString(file, settings.toPrettyString()); // JSON is valid YAML.
         return EntryPoints.settingsProblems(file).stream()
                 .filter(problem -> problem.startsWith("unknown key"))

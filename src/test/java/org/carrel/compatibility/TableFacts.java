@@ -17,6 +17,8 @@ public final class TableFacts {
     private static final List<String> COMMANDS = List.of(
             "apps",
             "apps x",
+            "course-editors",
+            "course-files",
             "disk",
             "environment x",
             "folder",

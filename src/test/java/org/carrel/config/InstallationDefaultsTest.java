@@ -36,6 +36,16 @@ class InstallationDefaultsTest {
         assertThat(settings("").sessions().hasPrivatePorts()).isFalse();
     }
 
+    /// After a rollback, the next upgrade must find the name again.
+    @Test
+    void the_defaults_of_a_later_release_count_as_the_latest_and_stay_recorded() throws Exception {
+        start();
+        Path file = Files.writeString(InstallationDefaults.file(settings("").stateDirectory()), "9.9\n");
+        start();
+        assertThat(settings("").defaults()).isEqualTo(Defaults.LATEST);
+        assertThat(file).hasContent("9.9");
+    }
+
     @ParameterizedTest
     @EnumSource
     void a_new_node_takes_the_defaults_of_its_cluster(Defaults ofCluster) throws Exception {
@@ -67,7 +77,7 @@ class InstallationDefaultsTest {
         assertThat(new SettingsFixture(directory).file("defaults: 0.9").findings())
                 .singleElement()
                 .asString()
-                .contains("defaults", "0.10", "0.11");
+                .contains("defaults", "0.10", "0.11", "0.18");
     }
 
     private Settings settings(String text) {

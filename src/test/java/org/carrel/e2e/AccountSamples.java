@@ -25,6 +25,7 @@ import org.carrel.base.Digests;
 import org.carrel.base.json.Json;
 import org.carrel.e2e.StoredState.Check;
 import org.carrel.support.SigningClient;
+import org.carrel.support.Slapd;
 
 /// Makes a release store one of everything about users, their credentials and their quotas.
 record AccountSamples(RunningRelease release) {
@@ -38,7 +39,29 @@ record AccountSamples(RunningRelease release) {
                 this::storeProfile,
                 this::storeRevokedAccess,
                 this::storeRemovedUsers,
-                this::storeQuotaGrant);
+                this::storeQuotaGrant,
+                this::storeLastSeen);
+    }
+
+    void storeProviderUser(Slapd ldap) throws Exception {
+        ldap.add("""
+                dn: uid=kim,%s
+                objectClass: inetOrgPerson
+                cn: Kim Example
+                sn: Example
+                mail: kim@lab.example
+                userPassword: %s
+                """.formatted(Slapd.BASE, PASSWORD));
+        signIn("kim");
+        release.expect("a user of an identity provider", "/users", "'user':'kim','groups':[],'from':'lab'");
+    }
+
+    /// Users from the users file have no record in the registry that could show the time.
+    private void storeLastSeen() throws Exception {
+        release.expect(
+                "when a user was last seen",
+                "/users",
+                "'user':'ben','groups':[],'from':'file','state':'active','seen':'2100-03-01");
     }
 
     private void storeTokens() throws Exception {
@@ -136,10 +159,17 @@ record AccountSamples(RunningRelease release) {
     }
 
     private void storeRemovedUsers() throws Exception {
-        for (String user : List.of("gus", "hal", "ivy")) {
+        for (String user : List.of("fay", "gus", "hal", "ivy")) {
             addUser(user, "class-of-" + user);
             release.writeFile(user, "thesis.txt", "by " + user);
         }
+        release.command(
+                "end-term",
+                "class-of-fay",
+                "--archive",
+                DIRECTORY.resolve("archive").toString(),
+                "--yes");
+        release.expect("the end of a term with an archive", "/me", release.as("fay"), 401);
         release.command("end-term", "class-of-gus", "--delete", "--yes");
         release.expect("the end of a term", "/me", release.as("gus"), 401);
         release.send("DELETE", "/users/hal", ADMIN_PASSWORD, "");

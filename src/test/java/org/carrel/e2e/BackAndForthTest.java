@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 class BackAndForthTest {
     private static final List<String> OLDER = List.of(System.getProperty("carrel.from") + "/carrel");
     /// Matches the files that a running node writes continuously. A failed start may also write to them.
-    private static final String VOLATILE = "(agent|audit|ledger|load|session-logs)/.*";
+    private static final String VOLATILE =
+            "(agent|audit|home/pending-snapshots|ledger|load|session-logs)/.*|store/last-seen\\.jsonl";
 
     private final List<JsonNode> sessions = new ArrayList<>();
     /// The tokens of the users who have not been removed, by user name.

@@ -25,6 +25,7 @@ final class CompatibilityApiFacts {
             POST /applications/1/deploy
             GET /tasks/1
             GET /v1/user
+            GET /v1/users
             GET /v1/users/x
             GET /v1/server_settings/r
             GET /v1/server_settings/python
@@ -41,6 +42,7 @@ final class CompatibilityApiFacts {
             DELETE /v1/content/x/permissions/1
             GET /v1/content/x/bundles
             POST /v1/content/x/bundles
+            GET /v1/content/x/bundles/1
             DELETE /v1/content/x/bundles/1
             POST /v1/content/x/deploy
             GET /v1/tasks/1

@@ -129,7 +129,7 @@ class ContentCallsCarrelTest {
 
     @Test
     @LongScenario("content-keys")
-    void keys_survive_restarts_and_mean_nothing_to_a_gateway_of_the_last_release() throws Exception {
+    void keys_survive_restarts_and_mean_nothing_to_a_gateway_of_0_10_0() throws Exception {
         prepareNodes(3);
         RunningCarrel older = nodes.getLast();
         older.program = List.of(System.getProperty("carrel.from") + "/carrel");

@@ -79,7 +79,7 @@ class ForgottenPasswordTest {
         }
     }
 
-    /// The parameter `from` is a built checkout of 0.10.0 or later.
+    /// The parameter `from` is a built checkout of 0.10.0, which has no password reset.
     @Test
     void an_older_gateway_shares_the_address_and_does_not_prevent_a_reset() throws Exception {
         List<String> release = List.of(System.getProperty("carrel.from") + "/carrel");

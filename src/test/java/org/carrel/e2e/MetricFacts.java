@@ -18,8 +18,11 @@ final class MetricFacts {
         Map<String, String> ben = server.token("ben", "use");
         server.startSession(ben, "broken", "ended");
         server.stopSession(ben, server.startSession(ben, "stub", "ready"));
+        Map<String, String> scraper = server.token("admin", "metrics");
+        // Alerts have no series until there is one. The server's failed certificate order raises a lasting alert.
+        server.portal().await("/metrics", scraper, "carrel_alerts{kind=\"certificate.");
         // Sessions are counted in order, a moment after their state has changed.
-        String metrics = server.portal().await("/metrics", server.token("admin", "metrics"), "app=\"stub\",reason=");
+        String metrics = server.portal().await("/metrics", scraper, "app=\"stub\",reason=");
 
         InterfaceFacts facts = new InterfaceFacts();
         TYPE.matcher(metrics).results().forEach(type -> facts.add(type.group(1), type.group(2)));

@@ -8,11 +8,13 @@ import java.util.Map;
 import org.carrel.support.FreePort;
 
 /// A running program in which each feature that has metrics or paths of its own is turned on: ACME, a cluster of one
-/// node, a TCP front and the compatibility APIs. Its app `stub` starts, and its app `broken` fails to start.
+/// node, a TCP front, scheduled backups and the compatibility APIs. Its app `stub` starts, and its app `broken` fails
+/// to start.
 record ServerWithEveryFeature(RunningCarrel carrel, SimpleHttp portal, SimpleHttp maat) implements AutoCloseable {
     private static final String SESSIONS = "/api/v1/sessions";
     private static final String SETTINGS = """
             compat: shinyproxy
+            backup: {to: backups, recipient: age1s5xapqc6hgdvpvtat295mlsekuycmqjm8gd0wpsmld6lpdxx0apq87tfsn}
             faces: {maat: {listen: '127.0.0.1:%d'}}
             cluster: {key: key, address: 127.0.0.1, door: %d, port: %d, mdns: 'off'}
             apps:

@@ -35,7 +35,7 @@ class SleepScenarioTest {
 
     @Test
     @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.PERL})
-    void variables_survive_a_restart_an_upgrade_and_a_gateway_of_the_last_release() throws Exception {
+    void variables_survive_a_restart_an_upgrade_and_a_gateway_of_0_10_0() throws Exception {
         try (var _ = TemporarySwap.of(SWAP_BYTES);
                 ThreeMachines lab = new ThreeMachines(0)) {
             for (int number : ThreeMachines.NUMBERS) {

@@ -21,16 +21,28 @@ import org.carrel.compatibility.RecordedRelease;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.Slapd;
 import org.carrel.support.SmtpServer;
 import org.carrel.support.ec2.FakeEc2;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Starts a released version, stores one of everything that it can store, and keeps its state directory, its backup
 /// and the requests that show each item. The `…Samples` classes create the items.
 @LongScenario("record-release")
-@Needs({Thing.ROOT, Thing.PERL, Thing.FAKETIME, Thing.R, Thing.GIT, Thing.RSYNC, Thing.PEBBLE})
+@Needs({
+    Thing.ROOT,
+    Thing.PERL,
+    Thing.FAKETIME,
+    Thing.R,
+    Thing.GIT,
+    Thing.RSYNC,
+    Thing.PEBBLE,
+    Thing.SLAPD,
+    Thing.JUPYTER
+})
 class StoredStateRecorder {
     /// A copy of the program, which every start makes again.
     private static final String STARTER_CODE = "n/starter-code";
@@ -41,11 +53,9 @@ class StoredStateRecorder {
     private static final String SETTINGS = """
             state-directory: n
             run-directory: r
-            sign-in: {file: users}
             node: {name: n1}
             homes: {disk: 1G, replicas: {every: 5s, free-percent: 0}}
             teaching: {users: [admin]}
-            folders: {data: {groups: [lab]}, team: {groups: [lab], writable: true}}
             publishing: {visitors: true, cran: %1$s/packages, pypi: %1$s/packages}
             apps:
             """.formatted(DIRECTORY)
@@ -57,15 +67,26 @@ class StoredStateRecorder {
                     "storage: true, ",
                     "cd $CARREL_DATA_DIR; cat notes.txt || " + WRITE + " > notes.txt")
             + app("lab", FILES, "true")
+            + app("broken", "", "exit 1")
             + "  notebook: {kind: jupyter}\n"
             + app("branch", "source: " + DIRECTORY + "/repository, branch: main, ", "true");
-    /// These settings name servers that run only during the recording, so the recorded settings file lacks them.
+    private static final String FOLDERS = """
+            folders:
+              data: {groups: [lab]}
+              team: {groups: [lab], writable: true, node: n1}
+            """;
+    /// The recorded settings file lacks these settings. They name servers that run only during the recording, and a
+    /// group folder that is deleted later.
     private static final String TEMPORARY_SETTINGS = """
               cloud: {pool: cloud}
             mail: {server: 'smtp://127.0.0.1:%d', from: carrel@lab.example}
+            notify: {mail: [admins@lab.example]}
             pools:
               cloud: {image: ami-1, type: t3.large, region: eu-west-1, lag: 10s, endpoint: '%s', web: %d, agent: %d}
-            """;
+            sign-in:
+              file: users
+              providers: {lab: {kind: ldap, servers: ['%s'], insecure: true, base: '%s'}}
+            """ + FOLDERS + "  retired: {groups: [lab], writable: true}\n";
 
     private final RunningRelease release = new RunningRelease();
     private final RunningCarrel carrel = release.carrel;
@@ -74,7 +95,7 @@ class StoredStateRecorder {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void record_a_release() throws Exception {
+    void record_a_release(@TempDir Path ldapFiles) throws Exception {
         RecordedRelease recording = RecordedRelease.toRecord();
         Path archive = recording.file(StoredState.ARCHIVE);
         assertThat(archive).doesNotExist();
@@ -82,7 +103,7 @@ class StoredStateRecorder {
         try (release;
                 var _ = RecordingDirectory.acquire(carrel.state())) {
             try {
-                assertAll(this::storeOnSingleNode, this::storeInCluster);
+                assertAll(() -> storeOnSingleNode(ldapFiles), this::storeInCluster);
                 assertAll(release.checks.stream().map(check -> () -> check.await(release.http)));
                 keep(recording);
             } finally {
@@ -91,27 +112,34 @@ class StoredStateRecorder {
         }
     }
 
-    private void storeOnSingleNode() throws Exception {
+    private void storeOnSingleNode(Path ldapFiles) throws Exception {
         Path users = Files.move(carrel.state().resolve("users"), DIRECTORY.resolve("users"));
         Files.writeString(users, RunningCarrel.USERS.replaceFirst(":\n", ":lab\n"));
         WorkSamples.prepare();
         try (SmtpServer mail = new SmtpServer(Optional.empty());
+                Slapd ldap = Slapd.open(ldapFiles);
                 FakeEc2 ec2 = new FakeEc2(InstantSource.offset(InstantSource.system(), release.clockOffset))) {
             carrel.environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "AKIATEST", "AWS_SECRET_ACCESS_KEY", "secret"));
             release.start(SETTINGS
-                    + TEMPORARY_SETTINGS.formatted(mail.port(), ec2.endpoint(), ec2.webPort(), ec2.agentPort()));
+                    + TEMPORARY_SETTINGS.formatted(
+                            mail.port(), ec2.endpoint(), ec2.webPort(), ec2.agentPort(), ldap.plain(), Slapd.BASE));
             assertAll(
+                    AlertSamples::raise,
                     new AccountSamples(release)::store,
+                    () -> new AccountSamples(release).storeProviderUser(ldap),
                     new WorkSamples(release)::store,
+                    new CourseSamples(release)::store,
                     new PublishingSamples(release, PublishClient.of(carrel, "admin"), mail)::store,
-                    carrel::stop);
+                    AlertSamples::awaitNotification,
+                    carrel::stop,
+                    AlertSamples::removeCause);
         }
     }
 
     private void storeInCluster() throws Exception {
         AccountSamples.fillSignOuts();
         release.command("init", "--key", DIRECTORY.resolve("key").toString());
-        release.start(SETTINGS + StoredState.CLUSTER_SETTINGS);
+        release.start(SETTINGS + FOLDERS + "sign-in: {file: users}\n" + StoredState.CLUSTER_SETTINGS);
         new AccountSamples(release).storeSignOutCutoff();
         new ClusterSamples(release).store();
     }

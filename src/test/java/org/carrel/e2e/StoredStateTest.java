@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.carrel.compatibility.RecordedRelease;
+import org.carrel.config.InstallationDefaults;
 import org.carrel.e2e.StoredState.Check;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -22,7 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Needs(Thing.PERL)
 class StoredStateTest {
-    private static final RecordedRelease LATEST = new RecordedRelease("16089a64");
+    private static final RecordedRelease LATEST = new RecordedRelease("7f3c8ddc");
+    /// The set of defaults that each release gave to a new installation.
+    private static final Map<String, String> DEFAULTS =
+            Map.of("cd1a2a9", "0.10", "c597d6f5", "0.10", "16089a64", "0.10", "7f3c8ddc", "0.11");
+
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
     /// Later recordings have revisions and group folders, which need root.
     private static final List<String> USABLE_WITHOUT_ROOT = List.of("cd1a2a9", "c597d6f5");
@@ -84,7 +90,7 @@ class StoredStateTest {
                     "--numeric-owner",
                     "-C",
                     carrel.state().toString()));
-            // The recorded backup has no writable folder, and the recorded cluster offers it to no session.
+            // In format 3, the recorded cluster offers the writable folder to no session, so no request shows it.
             Path shared = carrel.state().resolve("n/homes/.folders/team/notes.txt");
             boolean hasWritableFolder = Files.exists(shared);
             startAndVerify(carrel, release, List.of());
@@ -100,6 +106,9 @@ class StoredStateTest {
             Files.writeString(settings, Files.readString(settings).replace(StoredState.CLUSTER_SETTINGS, ""));
         }
         carrel.startAgain();
+        assertThat(InstallationDefaults.file(carrel.state().resolve("n")))
+                .as("An installation keeps the defaults that it started with")
+                .hasContent(DEFAULTS.get(release.name()));
         try (SimpleHttp http = new SimpleHttp(carrel.portal())) {
             Check[] checks =
                     StoredState.JSON.readValue(release.file(StoredState.CHECKS).toFile(), Check[].class);

@@ -7,9 +7,6 @@ import static org.carrel.e2e.RunningRelease.json;
 import static org.carrel.e2e.SimpleHttp.with;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +16,7 @@ import org.carrel.support.GitRepositories;
 import org.carrel.support.TarGz;
 import org.carrel.support.TinyPackages;
 
-/// Makes a release store one of everything about sessions, files, configured apps and courses.
+/// Makes a release store one of everything about sessions, files and configured apps.
 record WorkSamples(RunningRelease release) {
     /// Creates the files that the settings name.
     static void prepare() throws Exception {
@@ -44,9 +41,9 @@ record WorkSamples(RunningRelease release) {
                 this::storeBranch,
                 this::storeGroupFolder,
                 this::storeJob,
+                this::storeFailedStart,
                 this::storeNotice,
                 this::storeSecret,
-                this::storeCourse,
                 this::storePool);
     }
 
@@ -55,7 +52,7 @@ record WorkSamples(RunningRelease release) {
         release.stopSession("ada", id);
         release.expect(
                 "the usage ledger",
-                "/usage?by=user&user=ada&from=2100-03-01&to=2100-03-02",
+                "/usage?by=user&user=ada&app=writer&from=2100-03-01&to=2100-03-02",
                 "'name':'ada'",
                 "'starts':1");
         release.expect("an ended session", "/history?all=true", id);
@@ -114,6 +111,12 @@ record WorkSamples(RunningRelease release) {
                 "application/gzip",
                 new TarGz().file("notes.txt", StoredState.HOME_FILE_TEXT).bytes());
         release.expect("a group folder", "/folders", "2100-03-01");
+        release.expect(
+                "a writable group folder",
+                "/files/content?folder=team&path=notes.txt",
+                release.as("ada"),
+                200,
+                StoredState.HOME_FILE_TEXT);
     }
 
     private void storeJob() throws Exception {
@@ -122,27 +125,15 @@ record WorkSamples(RunningRelease release) {
         release.expect("an ended job", "/jobs/" + job.id(), "'exitStatus':3");
     }
 
+    private void storeFailedStart() throws Exception {
+        String id = release.post("/sessions", "{'app':'broken'}").get("id").asText();
+        release.carrel.awaitState("admin", id, "ended");
+        release.expect("the translatable reason of a failure", "/history?all=true&app=broken", id, "'key':");
+    }
+
     private void storeNotice() throws Exception {
         release.send("POST", "/notices", release.admin(), "{'text':'Closed on Monday'}");
         release.expect("a notice", "/notices", release.admin(), 200, "Closed on Monday");
-    }
-
-    private void storeCourse() throws Exception {
-        String course = "/courses/" + release.post("/courses", """
-                {'title':'Statistics 1','groups':['stats'],'apps':['reader'],'people':2,
-                 'begins':'2100-03-08T09:00','zone':'UTC','minutes':90}""").get("id").asText();
-        release.expect("a course", "/courses", "'title':'Statistics 1'", "2100-03-08T09:00");
-        release.postWithPassword(course + "/members", "{'user':'ada'}");
-        release.send("POST", course + "/membership", release.as("ada"), "{}");
-        release.expect("a course's member", course + "/members", "'user':'ada'");
-
-        release.writeFile("admin", "week1/task.R", "6 * 7");
-        JsonNode assignment = release.post(
-                course + "/assignments", "{'name':'Week 1','folder':'week1','deadline':'2100-03-09T09:00:00Z'}");
-        String task = URLEncoder.encode(assignment.get("folder").asText() + "/task.R", StandardCharsets.UTF_8);
-        release.expect("a handout", "/files/content?path=" + task, release.as("ada"), 200, "6 * 7");
-        release.post(course + "/assignments/" + assignment.get("id").asText() + "/collections", "{}");
-        release.expect("collected work", course + "/assignments", release.as("ada"), 200, "Week 1", "task.R");
     }
 
     private void storePool() throws Exception {

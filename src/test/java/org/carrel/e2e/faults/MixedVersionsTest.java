@@ -2,6 +2,7 @@ package org.carrel.e2e.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +65,8 @@ class MixedVersionsTest {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void jobs_run_only_on_upgraded_nodes_and_older_nodes_can_stop_them(@TempDir Path directory) throws Exception {
+    void jobs_run_only_on_nodes_that_know_them_and_the_other_version_can_stop_them(@TempDir Path directory)
+            throws Exception {
         try (Cluster opened = new Cluster(directory)) {
             opened.start(List.of(System.getProperty("carrel.from") + "/carrel"), Jobs.APP);
             Gateway newer = opened.gateways.getFirst();
@@ -73,32 +75,34 @@ class MixedVersionsTest {
             opened.awaitAllUp();
             List<String> command = List.of("sleep", "600");
 
-            assertThat(newer.withAdminToken(
-                                    "POST",
-                                    "jobs",
-                                    Map.of("app", "batch", "command", command, "node", older.toString()))
-                            .body())
-                    .contains("without jobs");
-            var job = newer.withAdminToken("POST", "jobs", Map.of("app", "batch", "command", command))
-                    .require()
-                    .json();
-            assertThat(job.get("node").asText()).isEqualTo(newer.toString());
-
-            String path = "sessions/" + job.get("id").asText();
-            Await.until(
-                    "the older node shows the job",
-                    Duration.ofMinutes(1),
-                    () -> older.get(older.adminToken(), path)
-                            .json()
-                            .path("state")
-                            .asText()
-                            .equals("ready"));
-            older.withAdminToken("DELETE", path, Map.of()).require();
-            Await.until(
-                    "the older node lists the ended job",
-                    Duration.ofMinutes(1),
-                    () -> older.show("history").findValuesAsText("kind").contains("job"));
+            var onOlder = newer.withAdminToken(
+                    "POST", "jobs", Map.of("app", "batch", "command", command, "node", older.toString()));
+            if (older.show("openapi.json").get("paths").has("/api/v1/jobs")) {
+                assertRunsAndStops(onOlder.require().json(), older, newer);
+            } else {
+                assertThat(onOlder.body()).contains("without jobs");
+                var anywhere = newer.withAdminToken("POST", "jobs", Map.of("app", "batch", "command", command));
+                assertRunsAndStops(anywhere.require().json(), newer, older);
+            }
         }
+    }
+
+    private static void assertRunsAndStops(JsonNode job, Gateway running, Gateway stopping) throws Exception {
+        assertThat(job.get("node").asText()).isEqualTo(running.toString());
+        String path = "sessions/" + job.get("id").asText();
+        Await.until(
+                "the other version shows the job",
+                Duration.ofMinutes(1),
+                () -> stopping.get(stopping.adminToken(), path)
+                        .json()
+                        .path("state")
+                        .asText()
+                        .equals("ready"));
+        stopping.withAdminToken("DELETE", path, Map.of()).require();
+        Await.until(
+                "the other version lists the ended job",
+                Duration.ofMinutes(1),
+                () -> stopping.show("history").findValuesAsText("kind").contains("job"));
     }
 
     /// Leaves a user with files, an app and a course behind, which all later stages check again.
