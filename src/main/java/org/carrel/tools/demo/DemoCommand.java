@@ -71,9 +71,6 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Do not install any packages. Without R, the demo still offers its built-in app.")
     private boolean noInstall;
 
-    @Option(names = "--install-only", hidden = true, description = "Install what the demo lacks, and exit.")
-    private boolean installOnly;
-
     @Option(
             names = "--no-samples",
             description = "Do not add the sample report, API and course, or the card with things to try.")
@@ -145,10 +142,6 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws StartException, InterruptedException {
         try {
-            if (installOnly) {
-                software().install();
-                return 0;
-            }
             if ("-".equals(password)) password = readPassword();
             return killIntervalSeconds == null ? demo() : runCrashTest(killIntervalSeconds);
         } catch (StartException failed) {
