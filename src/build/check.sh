@@ -99,6 +99,9 @@ run_formatter() { # $1: check or apply
 run_linters() { # $1: all or changed; then options of src/build/lint/run
     linted=$1
     shift
+    # The test runner sets `install` and `require_all`.
+    [ -n "${install-yes}" ] || set -- "$@" --no-install
+    [ -n "${require_all:-}" ] || [ "$(id -u)" -eq 0 ] || set -- "$@" --skip-missing
     if [ "$linted" = changed ] && [ -e .git ]; then
         grep -qv '\.java$' "$lists/all" || return 0
         while IFS= read -r file; do set -- "$@" "$file"; done <"$lists/all"

@@ -27,7 +27,7 @@ MACHINE_LOCK=${CARREL_TEST_LOCK:-/tmp/carrel-tests.lock}
 
 test_usage() {
     cat <<'END'
-usage: ./carrel test [OPTION]...                Run the default tier, which covers the whole product once.
+usage: ./carrel test [OPTION]...                Run the default tier: the fast tests and, as root, one whole journey.
        ./carrel test CLASS[#METHOD]...          Compile what has changed, and run the named tests.
        ./carrel test --long                     List the long scenarios.
        ./carrel test --long NAME [KEY=VALUE]... Run a long scenario. KEY=VALUE overrides one of its parameters.

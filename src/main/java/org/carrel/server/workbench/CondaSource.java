@@ -34,6 +34,11 @@ record CondaSource(InstallHost host, PackageLock lock, Duration responseTimeout)
     }
 
     @Override
+    public String name() {
+        return "conda";
+    }
+
+    @Override
     public void install(Path prefix, Path scratch) throws IOException, InterruptedException {
         Path client = CLIENTS.stream()
                 .flatMap(host::onPath)

@@ -20,6 +20,11 @@ record PipSource(InstallHost host, PackageLock lock) implements WorkbenchSource 
     private record Python(String version, boolean hasPip, String program) {}
 
     @Override
+    public String name() {
+        return "pip";
+    }
+
+    @Override
     public void install(Path prefix, Path scratch) throws IOException, InterruptedException {
         Python python = findOrInstallPython();
         host.output().accept("installing JupyterLab with pip, for Python " + python.version());

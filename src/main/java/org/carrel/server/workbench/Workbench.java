@@ -24,6 +24,7 @@ import org.carrel.session.kind.JupyterDriver;
 /// does not notice when the link changes.
 public record Workbench(Path directory) {
     private static final String DIGEST_FILE = "carrel-lock";
+    private static final String SOURCE_FILE = "carrel-source";
     private static final Duration CHMOD_TIMEOUT = Duration.ofMinutes(5);
     private static final int MAX_PROCESS_BYTES = 256 << 10;
 
@@ -47,6 +48,12 @@ public record Workbench(Path directory) {
         return isInstalled() ? Optional.of(Files.readString(current().resolve(DIGEST_FILE))) : Optional.empty();
     }
 
+    /// Returns the name of the [WorkbenchSource] of the current installation, even if that has lost its Python.
+    Optional<String> sourceName() throws IOException {
+        Path file = current().resolve(SOURCE_FILE);
+        return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+    }
+
     /// Keeps other installers out. The methods below require this lock.
     Closeable lock() throws IOException {
         AdministratorFiles.createDirectory(directory);
@@ -68,8 +75,9 @@ public record Workbench(Path directory) {
 
     /// Makes the draft read-only, and lets new sessions use it.
     /// @param prefix the subdirectory of the draft that contains `bin`
-    void activate(Path prefix, String digest) throws IOException, InterruptedException {
-        Files.writeString(prefix.resolve(DIGEST_FILE), digest);
+    void activate(Path prefix, WorkbenchSource source) throws IOException, InterruptedException {
+        Files.writeString(prefix.resolve(DIGEST_FILE), source.lock().digest());
+        Files.writeString(prefix.resolve(SOURCE_FILE), source.name());
         // The draft's own directory opens last. Without root, sessions run as the owner, so it loses its right too.
         chmod("a+rX,a-w", prefix);
         PrivateDirectory.makeReadable(prefix.resolveSibling(""));

@@ -77,7 +77,10 @@ public final class WorkbenchInstaller {
                 host.output().accept("JupyterLab in " + workbench.directory() + " is up to date");
                 return;
             }
+            Optional<String> earlier = workbench.sourceName();
             for (WorkbenchSource source : sources) {
+                // Another source has another Python, which would not find the users' personal packages.
+                if (earlier.isPresent() && !earlier.get().equals(source.name())) continue;
                 try {
                     installFrom(source);
                     host.output().accept("JupyterLab is installed in " + workbench.directory());
@@ -109,7 +112,7 @@ public final class WorkbenchInstaller {
             PrivateDirectory.remove(scratch);
             host.run(List.of(prefix.resolve("bin/python").toString(), "-I", "-c", CHECK), Map.of());
             new RKernel(host).addTo(prefix);
-            workbench.activate(prefix, source.lock().digest());
+            workbench.activate(prefix, source);
         } catch (IOException failed) {
             if (!workbench.isCurrent(draft)) workbench.remove(draft);
             throw failed;

@@ -5,6 +5,9 @@ import java.nio.file.Path;
 
 /// A package client that can install the workbench.
 sealed interface WorkbenchSource permits CondaSource, PipSource {
+    /// Returns the name under which a workbench remembers its source.
+    String name();
+
     PackageLock lock();
 
     /// Installs exactly the packages of the lock, and writes only to the two directories.

@@ -291,6 +291,17 @@ public final class JupyterDriver implements KindDriver {
         return quoted.append('\'').toString();
     }
 
+    private static String describeMissing(String program) {
+        if (program.isEmpty())
+            return "Jupyter is not installed; run carrel setup --install r,jupyter,"
+                    + " or apt-get install jupyter-notebook r-cran-irkernel";
+        // The app may be shared with nodes that have the workbench.
+        if (program.startsWith(WORKBENCH + "/"))
+            return "the workbench is not installed; run carrel setup --install jupyter on this node";
+        return "the program " + program + " was not found; set `command` to " + LAB + ", " + NOTEBOOK
+                + ", or the full path of one of them";
+    }
+
     @Override
     public Optional<String> startProblem(App app) {
         if (!AppLocation.usesLocalPrograms(app)) return AppLocation.missingDirectory(app);
@@ -298,12 +309,7 @@ public final class JupyterDriver implements KindDriver {
         if (named.contains("/")
                 ? !Files.isExecutable(Path.of(named))
                 : findProgram(app).isEmpty())
-            return Optional.of(
-                    named.isEmpty()
-                            ? "Jupyter is not installed; run carrel setup --install r,jupyter,"
-                                    + " or apt-get install jupyter-notebook r-cran-irkernel"
-                            : "the program " + named + " was not found; set `command` to " + LAB + ", " + NOTEBOOK
-                                    + ", or the full path of one of them");
+            return Optional.of(describeMissing(named));
         return AppLocation.missingDirectory(app);
     }
 

@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
         name = "demo",
         description = {
             "Run a demo of Carrel on this machine, with real apps and sample users.",
-            "The demo installs JupyterLab, R and Shiny if they are missing (R requires root"
-                    + " and apt). Press Ctrl-C to stop the demo and its sessions."
+            "The demo installs JupyterLab if it is missing. As root, it also installs R, Shiny, rsync and nftables"
+                    + " with apt. Press Ctrl-C to stop the demo and its sessions."
         },
         footer = {"", "Example:", "  carrel demo --port 8080 --password open-sesame"})
 public final class DemoCommand implements Callable<Integer> {
@@ -228,7 +228,9 @@ public final class DemoCommand implements Callable<Integer> {
         List<String> arguments = new ArrayList<>(List.of("demo", "--nodes", "1", "--port", Integer.toString(port)));
         // Each kill would interrupt the builds of the samples.
         arguments.add("--no-samples");
-        if (noInstall) arguments.add("--no-install");
+        // An installation would count as downtime, and a failed one would be repeated after each kill.
+        software().install();
+        arguments.add("--no-install");
         if (verbose) arguments.add("--verbose");
         if (rservePort != null) arguments.addAll(List.of("--rserve-port", rservePort.toString()));
         if (state != null) arguments.addAll(List.of("--state", state.toString()));

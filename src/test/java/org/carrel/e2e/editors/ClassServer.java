@@ -74,6 +74,8 @@ final class ClassServer implements AutoCloseable {
         Files.writeString(machine.path("/usr/local/bin/carrel"), carrel);
         // The machine has no network, and the scenario has installed the packages that setup asks for.
         machine.run("chmod 755 /usr/local/bin/carrel; rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/*");
+        // Setup would prefer the workbench of a demo that has run on the host to the scenario's JupyterLab.
+        machine.run("rm -rf /opt/carrel-workbench");
         for (String parameter : List.of("jupyter", "vscode", "rstudio"))
             if (System.getProperty("carrel." + parameter) instanceof String program)
                 machine.run("ln -sf '" + program + "' /usr/local/bin/");

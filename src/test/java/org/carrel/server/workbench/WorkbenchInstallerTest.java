@@ -124,6 +124,16 @@ class WorkbenchInstallerTest {
     }
 
     @Test
+    void an_update_does_not_switch_to_another_source() throws Exception {
+        machine.installer(publish("1")).installOrUpdate();
+        Files.delete(machine.root.resolve("path/micromamba"));
+        PipSource pip = new PipSource(machine.host(), new PackageLock("# Python: 3.11"));
+        assertThatIOException()
+                .isThrownBy(machine.installer(publish("2"), pip)::installOrUpdate)
+                .withMessageEndingWith("stays in use: neither micromamba, mamba nor conda is on the PATH");
+    }
+
+    @Test
     void an_interrupted_update_leaves_the_workbench_and_can_be_repeated() throws Exception {
         machine.installer(publish("1")).installOrUpdate();
         machine.environment.put("HANG", "yes");

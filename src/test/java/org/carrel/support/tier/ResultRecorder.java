@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -51,7 +52,8 @@ public final class ResultRecorder implements TestExecutionListener {
         result.getThrowable().ifPresent(failure -> failure.printStackTrace(new PrintWriter(trace)));
         try {
             Path file = Files.createTempFile(directory.get(), "failure-", ".txt");
-            Files.writeString(file, FRAMEWORK_FRAME.matcher(trace.toString()).replaceAll(""));
+            // Unlike `writeString`, `getBytes` accepts half of a surrogate pair.
+            Files.write(file, FRAMEWORK_FRAME.matcher(trace.toString()).replaceAll("").getBytes(StandardCharsets.UTF_8));
             return file.getFileName().toString();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

@@ -16,6 +16,7 @@ import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /// One of the JVMs that `src/test/runner/run.sh` starts. The workers of a run have the same list of classes, and each
 /// takes the next class that no other has taken. A class runs once, whatever its result.
@@ -35,6 +36,7 @@ public final class TestWorker {
     private final Launcher launcher;
     private final String tags;
     private final TestSelection selection;
+    private boolean hasFailure;
 
     private TestWorker(Launcher launcher, String tags, TestSelection selection) {
         this.launcher = launcher;
@@ -42,14 +44,16 @@ public final class TestWorker {
         this.selection = selection;
     }
 
-    /// Always exits, because tests can leave threads behind. The results of the tests do not affect the status.
+    /// Always exits, because tests can leave threads behind. The status is 1 after a failed test, so that
+    /// the run fails even if the failure could not be recorded.
     public static void main(String[] arguments) {
         PrintStream errors = System.err;
         // An interrupted test does not stop its nodes, which are made to outlive their parent.
         Runtime.getRuntime().addShutdownHook(new Thread(TestWorker::stopChildren));
         try (LauncherSession session = LauncherFactory.openSession()) {
-            new TestWorker(session.getLauncher(), arguments[1], TestSelection.parse(arguments[2]))
-                    .run(Lane.valueOf(arguments[0]));
+            TestWorker worker = new TestWorker(session.getLauncher(), arguments[1], TestSelection.parse(arguments[2]));
+            worker.run(Lane.valueOf(arguments[0]));
+            if (worker.hasFailure) System.exit(1);
         } catch (TestSelection.NoMatchException unknown) {
             errors.println(unknown.getMessage());
             System.exit(2);
@@ -103,7 +107,9 @@ public final class TestWorker {
         TestPlan plan = launcher.discover(request.build());
         if (!plan.containsTests()) return;
         log.switchTo(results.resolve("classes/" + name + "-output.txt"));
-        launcher.execute(plan);
+        SummaryGeneratingListener summary = new SummaryGeneratingListener();
+        launcher.execute(plan, summary);
+        hasFailure |= summary.getSummary().getTotalFailureCount() > 0;
         Thread.interrupted(); // A test's interrupt must not reach the next class.
     }
 }
