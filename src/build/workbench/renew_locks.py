@@ -11,6 +11,7 @@ import json
 import subprocess
 import sys
 import tempfile
+from operator import itemgetter
 from pathlib import Path
 
 PACKAGES = ["jupyterlab", "ipykernel"]
@@ -28,7 +29,7 @@ def renew_conda(processor: str) -> None:
         command = ["micromamba", "create", "--dry-run", "--json", "--yes", "--override-channels"]
         command += ["--channel=conda-forge", f"--platform={CONDA_PLATFORMS[processor]}", f"--prefix={scratch}/env"]
         plan = json.loads(subprocess.check_output(command + CONDA_PACKAGES))
-    packages = sorted(plan["actions"]["LINK"], key=lambda package: package["fn"])
+    packages = sorted(plan["actions"]["LINK"], key=itemgetter("fn"))
     lines = [f"{package['sha256']}  {package['fn']}\n" for package in packages]
     (LOCKS / f"conda-{processor}.txt").write_text(HEADER + "".join(lines))
 
