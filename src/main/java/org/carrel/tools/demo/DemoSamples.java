@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.carrel.api.ApiClient;
-import org.carrel.api.ApiException;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenRequest;
@@ -34,8 +33,6 @@ record DemoSamples(
 
     private static final Duration TOKEN_LIFE = Duration.ofHours(1);
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
-    private static final int MAX_ATTEMPTS = 30;
 
     private interface Step {
         void run() throws IOException, InterruptedException;
@@ -106,19 +103,12 @@ record DemoSamples(
         return tools.has(command[0]) && tools.run(List.of(command), CHECK_TIMEOUT, _ -> {}) == 0;
     }
 
-    /// Repeats the step while the demo's other nodes are starting. The demo continues without a sample that fails.
+    /// The demo continues without a sample that fails.
     private void add(String sample, Step step) throws InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                step.run();
-                return;
-            } catch (IOException failed) {
-                if (attempt == MAX_ATTEMPTS || !(failed instanceof ApiException refused && refused.status() == 503)) {
-                    output.accept("could not add the sample " + sample + ": " + failed.getMessage());
-                    return;
-                }
-            }
-            Thread.sleep(RETRY_DELAY);
+        try {
+            step.run();
+        } catch (IOException failed) {
+            output.accept("could not add the sample " + sample + ": " + failed.getMessage());
         }
     }
 
