@@ -53,6 +53,8 @@ final class Placement {
     private final Set<NodeName> willingNodes = ConcurrentHashMap.newKeySet();
     private final ConcurrencyLimiter.Permit permit;
     private final long startNanos = System.nanoTime();
+    /// The end of all waits for joining nodes and announcements. It counts from the arrival of the request.
+    private final Instant joinDeadline;
     /// The events that arrived while this placement was waiting for a permit from the `ConcurrencyLimiter`.
     private final List<PlacementEvent> deferred = new ArrayList<>();
     private PlacementStage stage = new PlacementStage.Looking();
@@ -79,6 +81,7 @@ final class Placement {
         this.ticket = ticket;
         this.placementId = placementId;
         this.context = context;
+        this.joinDeadline = context.time().instant().plus(JoinWait.TIMEOUT);
         this.permit = context.limiter().newPermit(() -> events.add(new PlacementEvent.Tick()));
     }
 
@@ -204,10 +207,13 @@ final class Placement {
     /// @return false if the client has canceled the request
     private boolean awaitTurn() throws InterruptedException {
         while (!context.ready().isReady()) if (!pause()) return false;
-        Instant deadline = now().plus(JoinWait.TIMEOUT);
-        while (isTooEarly(context.nodeTracker().current()) && now().isBefore(deadline)) if (!pause()) return false;
+        while (mustWait()) if (!pause()) return false;
         while (!permit.acquireOrEnqueue()) if (!pause()) return false;
         return true;
+    }
+
+    private boolean mustWait() {
+        return now().isBefore(joinDeadline) && isTooEarly(context.nodeTracker().current());
     }
 
     private boolean pause() throws InterruptedException {

@@ -92,8 +92,8 @@ final class QuotaClient {
         Optional<StartResult> spent = returns ? Optional.empty() : checkBudgets(user, allowance.budgets());
         List<Limit> limits = allowance.limits();
         if (spent.isPresent() || limits.isEmpty()) return spent;
-        // The quota server cannot be determined until the other nodes are known.
-        parts.ready().awaitMembers(start);
+        // The quota server cannot be determined until the other nodes are known. A job has already waited for them.
+        if (app.choices().made().job().isEmpty()) parts.ready().awaitMembers(start);
         Optional<StartResult> refusal = parts.ready().isReady()
                 ? requestPermit(start, limits)
                 : unanswered(start, Message.of("start.joining", "this server is still joining the cluster"));

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.http.RequestId;
+import org.carrel.cluster.JoinWait;
 import org.carrel.cluster.view.OtherNode.State;
 import org.carrel.domain.app.Quota;
 import org.carrel.domain.placement.AppReadiness;
@@ -31,6 +32,16 @@ class EarlyStartRequestsTest {
     void a_start_waits_for_the_selected_node_to_rejoin() throws Exception {
         rejoinAfterWait();
         assertThat(startOn(restarted)).isInstanceOf(StartResult.Granted.class);
+    }
+
+    @Test
+    void a_start_does_not_wait_again_after_its_wait_has_timed_out() throws Exception {
+        rejoinAfterWait();
+        lab.joins.afterWait(() -> {
+            lab.skippedTime = JoinWait.TIMEOUT;
+            rejoinAfterWait();
+        });
+        assertFailsAtOnce(restarted, "n3 is not responding");
     }
 
     @Test

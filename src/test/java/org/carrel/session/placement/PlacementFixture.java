@@ -130,7 +130,7 @@ final class PlacementFixture implements AutoCloseable {
                             new CalendarWeek(Instant.EPOCH, WEEK_ENDS),
                             Set.of()),
                     grants,
-                    InstantSource.system()));
+                    () -> Instant.now().plus(skippedTime)));
         }
 
         private boolean hasJoined() {
@@ -304,6 +304,9 @@ final class PlacementFixture implements AutoCloseable {
     final QuotaGrants grants = new GrantStore(Stores.map(GrantStore.TYPE), Accounts.BY_NAME);
     final Map<String, Duration> usedThisWeek = new ConcurrentHashMap<>();
     static final Instant WEEK_ENDS = Instant.parse("2100-01-04T00:00:00Z");
+
+    /// How far the placements' clock is ahead of the system clock.
+    volatile Duration skippedTime = Duration.ZERO;
 
     /// The group rules. Every user is in the group `people`.
     volatile GroupRules rules = GroupRules.NONE;
