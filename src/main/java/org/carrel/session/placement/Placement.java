@@ -154,7 +154,7 @@ final class Placement {
                         step.next().withCurrentHome(context.homes().of(request.key()));
                 updateLimiter(placementState);
                 step.sends().forEach(this::send);
-                if (mayRepeat && isUnplaceable(placementState) && isTooEarly(knownNodes)) {
+                if (mayRepeat && hasFoundNoNode(placementState) && isTooEarly(knownNodes)) {
                     mayRepeat = false;
                     permit.release();
                     if (!awaitTurn()) return;
@@ -220,8 +220,11 @@ final class Placement {
         return !finishIfCanceled(events.poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    private static boolean isUnplaceable(PlacementState placementState) {
-        return placementState.stage() instanceof PlacementStage.Finished(PlacementOutcome.Unplaceable _);
+    /// An unavailable home counts only as the first result, because starting over would lose a place in the queue.
+    private boolean hasFoundNoNode(PlacementState placementState) {
+        return placementState.stage() instanceof PlacementStage.Finished(PlacementOutcome.Unplaceable _)
+                || placementState.stage() instanceof PlacementStage.HomeUnavailable
+                        && stage instanceof PlacementStage.Looking;
     }
 
     private boolean isTooEarly(KnownNodes knownNodes) {

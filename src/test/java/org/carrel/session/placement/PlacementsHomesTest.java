@@ -15,6 +15,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.AppReadiness;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.session.Session;
@@ -112,6 +113,20 @@ class PlacementsHomesTest {
             for (PlacementFixture.Node node : lab.nodes) setHomeLocation(node, lab.node(2).name, 2);
             Await.until(
                     "it begins where the files are", () -> lab.node(2).live().size() == 1);
+        }
+    }
+
+    @Test
+    void a_start_waits_for_the_home_node_to_announce_an_app_that_it_already_has() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(this::homes, 4, 4)) {
+            PlacementFixture.Node home = lab.node(2);
+            for (PlacementFixture.Node node : lab.nodes) setHomeLocation(node, home.name, 1);
+            home.readiness = AppReadiness.CANNOT_START;
+            lab.gossip();
+            home.readiness = AppReadiness.READY;
+            lab.joins.afterWait(lab::gossip);
+            StartResult result = lab.node(1).placements.start(immediateRequest("ada", "t1"));
+            assertThat(session(result).node()).isEqualTo(home.name);
         }
     }
 
