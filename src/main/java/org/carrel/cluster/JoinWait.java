@@ -53,13 +53,23 @@ public final class JoinWait {
     /// reports its usual error. Never call this method on an event loop.
     public void awaitWhile(BooleanSupplier isTooEarly) throws InterruptedException {
         Instant deadline = time.instant().plus(TIMEOUT);
-        if (!isTooEarly.getAsBoolean() || !waiters.tryAcquire()) return;
+        if (!isTooEarly.getAsBoolean() || !tryAddWaiter()) return;
         try {
             do Thread.sleep(POLL_INTERVAL);
             while (isTooEarly.getAsBoolean() && time.instant().isBefore(deadline));
         } finally {
-            waiters.release();
+            removeWaiter();
         }
+    }
+
+    /// Counts a request that waits in a loop of its own. After the wait, the caller must call `removeWaiter`.
+    /// @return false if `MAX_WAITERS` requests are waiting, so that this request must not wait
+    public boolean tryAddWaiter() {
+        return waiters.tryAcquire();
+    }
+
+    public void removeWaiter() {
+        waiters.release();
     }
 
     public boolean isAnyJoining() {

@@ -207,7 +207,14 @@ final class Placement {
     /// @return false if the client has canceled the request
     private boolean awaitTurn() throws InterruptedException {
         while (!context.ready().isReady()) if (!pause()) return false;
-        while (mustWait()) if (!pause()) return false;
+        JoinWait joinWait = context.ready().joinWait();
+        if (mustWait() && joinWait.tryAddWaiter()) {
+            try {
+                while (mustWait()) if (!pause()) return false;
+            } finally {
+                joinWait.removeWaiter();
+            }
+        }
         while (!permit.acquireOrEnqueue()) if (!pause()) return false;
         return true;
     }

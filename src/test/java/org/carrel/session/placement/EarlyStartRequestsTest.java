@@ -45,6 +45,15 @@ class EarlyStartRequestsTest {
     }
 
     @Test
+    void a_start_beyond_the_limit_of_waiters_does_not_wait() throws Exception {
+        int waiters = 0;
+        while (gateway.joinWait.tryAddWaiter()) waiters++;
+        assertThat(waiters).isPositive();
+        rejoinAfterWait();
+        assertFailsAtOnce(restarted, "n3 is not responding");
+    }
+
+    @Test
     void a_start_does_not_wait_for_a_joining_node_if_another_node_is_eligible() throws Exception {
         rejoinAfterWait();
         assertThat(gateway.placements.start(PlacementFixture.immediateRequest("ada", "a")))

@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.http.RequestId;
+import org.carrel.cluster.JoinWait;
 import org.carrel.cluster.WaitingNodes;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
@@ -80,6 +81,7 @@ final class PlacementFixture implements AutoCloseable {
         final Placements placements;
         final Homes homes;
         private final ViewPublisher board = new ViewPublisher();
+        final JoinWait joinWait = joins.joinWait(board::current, InstantSource.system());
         private NodeState state;
         private int ids;
         volatile boolean unresponsive;
@@ -123,7 +125,7 @@ final class PlacementFixture implements AutoCloseable {
                     board,
                     appCatalog,
                     homes,
-                    new WaitingNodes(this::at, board::current, joins.joinWait(board::current, InstantSource.system())),
+                    new WaitingNodes(this::at, board::current, joinWait),
                     PlacementStrategy.SPREAD,
                     user -> new UsedTime.Used(
                             Map.of(APP_ID.value(), usedThisWeek.getOrDefault(user.value(), Duration.ZERO)),
