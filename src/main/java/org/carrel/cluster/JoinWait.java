@@ -52,7 +52,11 @@ public final class JoinWait {
     /// Waits while the condition holds, within `TIMEOUT` and `MAX_WAITERS`. The caller then continues in any case, and
     /// reports its usual error. Never call this method on an event loop.
     public void awaitWhile(BooleanSupplier isTooEarly) throws InterruptedException {
-        Instant deadline = time.instant().plus(TIMEOUT);
+        awaitWhile(TIMEOUT, isTooEarly);
+    }
+
+    void awaitWhile(Duration timeout, BooleanSupplier isTooEarly) throws InterruptedException {
+        Instant deadline = time.instant().plus(timeout);
         if (!isTooEarly.getAsBoolean() || !tryAddWaiter()) return;
         try {
             do Thread.sleep(POLL_INTERVAL);

@@ -11,6 +11,11 @@ import org.carrel.domain.machine.NodeName;
 /// Makes calls to nodes wait while the nodes are joining and cannot be called yet.
 /// @param direct fails at once if a node's address is unknown
 public record WaitingNodes(Nodes direct, Supplier<View> views, JoinWait joinWait) implements Nodes {
+    /// The limit on a wait and the following query together. The command line client gives up after 30 seconds.
+    private static final Duration MAX_TOTAL_TIME = Duration.ofSeconds(25);
+    /// How long a query may wait if its own timeout leaves less of `MAX_TOTAL_TIME`.
+    private static final Duration MIN_WAIT = Duration.ofSeconds(5);
+
     @Override
     public Node at(NodeName name) throws IOException {
         try {
@@ -24,13 +29,20 @@ public record WaitingNodes(Nodes direct, Supplier<View> views, JoinWait joinWait
 
     @Override
     public <T> Responses<T> all(View view, Duration timeout, Query<T> query) throws InterruptedException {
-        joinWait.awaitWhile(() -> joinWait.hasUnlisted() || joinWait.lacksReport() || hasReturningNode());
+        joinWait.awaitWhile(
+                maxWaitBefore(timeout), () -> joinWait.hasUnlisted() || joinWait.lacksReport() || hasReturningNode());
         return listedIn(views.get(), timeout, query);
     }
 
     @Override
     public <T> Responses<T> listedIn(View view, Duration timeout, Query<T> query) throws InterruptedException {
         return direct.listedIn(view, timeout, query);
+    }
+
+    /// Shortens the wait instead of the query, because a slow node would otherwise be reported as unreachable.
+    private static Duration maxWaitBefore(Duration queryTimeout) {
+        long leftMillis = MAX_TOTAL_TIME.minus(queryTimeout).toMillis();
+        return Duration.ofMillis(Math.clamp(leftMillis, MIN_WAIT.toMillis(), JoinWait.TIMEOUT.toMillis()));
     }
 
     private boolean lacksAddress(NodeName name) {

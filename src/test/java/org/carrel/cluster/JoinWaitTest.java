@@ -95,6 +95,17 @@ class JoinWaitTest {
     }
 
     @Test
+    void a_read_with_a_long_timeout_waits_less() throws Exception {
+        joins.isSearching = true;
+        joins.afterWait(() -> {
+            clock.advance(Duration.ofSeconds(10));
+            joins.afterWait(() -> list(N2));
+        });
+        var responses = nodes.all(view(), Duration.ofSeconds(15), _ -> "data");
+        assertThat(responses.answers()).isEmpty();
+    }
+
+    @Test
     void a_request_beyond_the_limit_of_waiters_does_not_wait() throws Exception {
         Set<Thread> waiting = ConcurrentHashMap.newKeySet();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
