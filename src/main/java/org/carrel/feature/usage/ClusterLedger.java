@@ -20,19 +20,25 @@ public record ClusterLedger(Views views, Nodes nodes) implements UsageReports {
 
     @Override
     public Report report(UsageQuery usageQuery) throws InterruptedException {
-        return report(usageQuery, REPORT_TIMEOUT);
+        if (!usageQuery.machines())
+            return combine(usageQuery, nodes.all(views.current(), REPORT_TIMEOUT, tallyOf(usageQuery)));
+        Responses<MachineUsageRecords> responses = machines(usageQuery.from(), usageQuery.until(), List.of());
+        UsageAggregator tally = new UsageAggregator(usageQuery);
+        tally.add(responses.answers().values().stream().reduce(MachineUsageRecords.NOTHING, MachineUsageRecords::merge));
+        return new Report(tally.lines(), responses.unreachable());
     }
 
-    Report report(UsageQuery usageQuery, Duration timeout) throws InterruptedException {
+    /// Reports the usage of sessions without waiting for joining nodes, so that a quota check delays no start.
+    Report reportNow(UsageQuery usageQuery, Duration timeout) throws InterruptedException {
+        return combine(usageQuery, nodes.listedIn(views.current(), timeout, tallyOf(usageQuery)));
+    }
+
+    private static Nodes.Query<List<UsageLine>> tallyOf(UsageQuery usageQuery) {
+        return node -> node.api(NodeLedger.class).tally(usageQuery);
+    }
+
+    private static Report combine(UsageQuery usageQuery, Responses<List<UsageLine>> responses) {
         UsageAggregator tally = new UsageAggregator(usageQuery);
-        if (usageQuery.machines()) {
-            Responses<MachineUsageRecords> responses = machines(usageQuery.from(), usageQuery.until(), List.of());
-            tally.add(responses.answers().values().stream()
-                    .reduce(MachineUsageRecords.NOTHING, MachineUsageRecords::merge));
-            return new Report(tally.lines(), responses.unreachable());
-        }
-        Responses<List<UsageLine>> responses = nodes.all(
-                views.current(), timeout, node -> node.api(NodeLedger.class).tally(usageQuery));
         responses.answers().values().forEach(tally::add);
         return new Report(tally.lines(), responses.unreachable());
     }

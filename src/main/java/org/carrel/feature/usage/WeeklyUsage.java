@@ -48,7 +48,7 @@ public record WeeklyUsage(
         FutureTask<List<UsageLine>> centralQuery = new FutureTask<>(() -> queryCentral(usageQuery));
         Thread.ofVirtual().name("quota-database").start(centralQuery);
         try {
-            Report report = nodes.report(usageQuery, timeout);
+            Report report = nodes.reportNow(usageQuery, timeout);
             Map<String, Duration> byApp = new HashMap<>();
             for (List<UsageLine> lines : List.of(report.lines(), awaitUntil(deadline, centralQuery)))
                 for (UsageLine line : lines)

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.WaitingNodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
@@ -36,6 +37,7 @@ import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.session.UsedTime;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
+import org.carrel.support.TestJoins;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +55,7 @@ class WeeklyUsageTest {
 
     private final Map<NodeName, OtherNode.State> states = new ConcurrentHashMap<>(Map.of(N1, OtherNode.State.UP));
     private final Queue<NodeName> asked = new ConcurrentLinkedQueue<>();
+    private final TestJoins joins = new TestJoins();
 
     private final Nodes cluster = node -> new FakeNode() {
         @Override
@@ -82,8 +85,9 @@ class WeeklyUsageTest {
                         Optional.empty())));
         ViewPublisher board = new ViewPublisher();
         board.publish(new View(1, Map.of(), Map.of(), List.of(), others));
+        Nodes waiting = new WaitingNodes(cluster, board::current, joins.joinWait(board::current, () -> NOW));
         return new WeeklyUsage(
-                new ClusterLedger(board, cluster), central, () -> NOW, ZoneOffset.UTC, Duration.ofMinutes(2));
+                new ClusterLedger(board, waiting), central, () -> NOW, ZoneOffset.UTC, Duration.ofMinutes(2));
     }
 
     private static UsagePeriod period(String session, int hours) {
@@ -115,6 +119,14 @@ class WeeklyUsageTest {
                 new CentralLedger(own, LedgerStore.file(directory.resolve("central")), RETENTION, () -> NOW);
         central.copy();
         return central;
+    }
+
+    @Test
+    void a_quota_check_does_not_wait_for_a_joining_node() throws Exception {
+        joins.connections.put(new NodeId("0000000000000009"), Duration.ZERO);
+        joins.afterWait(joins.connections::clear);
+        used(Optional.empty()).thisWeek(ADA);
+        assertThat(joins.hasWaited()).isFalse();
     }
 
     @Test
