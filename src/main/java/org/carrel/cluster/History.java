@@ -27,6 +27,11 @@ public record History(Views views, Nodes nodes) {
     /// @param unreachable the nodes that did not respond, whose sessions are missing
     public record Found(List<Session> sessions, Set<NodeName> unreachable) {}
 
+    /// Returns a history for background work, which waits for no joining node.
+    public History withoutWaiting() {
+        return new History(views, nodes.withoutWaiting());
+    }
+
     public Found find(HistoryQuery query) throws InterruptedException {
         Nodes.Responses<List<Session>> responses = nodes.all(views.current(), TIMEOUT, node -> node.history(query));
         Set<SessionId> seen = new HashSet<>();

@@ -38,6 +38,11 @@ public interface Nodes {
         return JoinWait.NONE;
     }
 
+    /// Returns the same nodes for background work, whose calls and queries wait for no joining node.
+    default Nodes withoutWaiting() {
+        return this;
+    }
+
     /// Queries all nodes concurrently, except those that are unreachable. In a cluster, this method first waits for
     /// the nodes that are joining, so the responses may include nodes that `view` lacks.
     /// @param view the current view

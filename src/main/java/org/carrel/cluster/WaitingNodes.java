@@ -28,6 +28,11 @@ public record WaitingNodes(Nodes direct, Supplier<View> views, JoinWait joinWait
     }
 
     @Override
+    public Nodes withoutWaiting() {
+        return direct;
+    }
+
+    @Override
     public <T> Responses<T> all(View view, Duration timeout, Query<T> query) throws InterruptedException {
         joinWait.awaitWhile(
                 maxWaitBefore(timeout), () -> joinWait.hasUnlisted() || joinWait.lacksReport() || hasReturningNode());

@@ -69,6 +69,14 @@ class JoinWaitTest {
     }
 
     @Test
+    void a_background_read_does_not_wait() throws Exception {
+        joins.isSearching = true;
+        joins.afterWait(() -> list(N2));
+        var responses = nodes.withoutWaiting().all(view(), Duration.ofSeconds(30), _ -> "data");
+        assertThat(responses.answers()).isEmpty();
+    }
+
+    @Test
     void a_call_waits_for_the_address_of_a_new_member() throws Exception {
         list(UNREPORTED);
         joins.sinceNewMember = Duration.ZERO;

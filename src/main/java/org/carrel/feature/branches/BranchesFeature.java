@@ -9,6 +9,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.Loop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
+import org.carrel.cluster.Nodes;
 import org.carrel.cluster.trust.Role;
 import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.server.ClusterServices;
@@ -47,13 +48,16 @@ public final class BranchesFeature implements Feature {
         node.extensions.provide(BranchReports.class, local);
 
         return running -> {
-            ClusterReport.Query reports = () -> collect(running.cluster(), BranchReports.TIMEOUT);
+            ClusterServices cluster = running.cluster();
+            Nodes listed = cluster.nodes.withoutWaiting();
+            ClusterReport.Query reports = () -> collect(cluster, cluster.nodes, BranchReports.TIMEOUT);
+            ClusterReport.Query reportsNow = () -> collect(cluster, listed, BranchReports.TIMEOUT);
             node.extensions.provide(
                     AlertSource.class,
                     new BranchAlerts(
                             node.apps.configured,
                             store,
-                            () -> collect(running.cluster(), BranchAlerts.TIMEOUT),
+                            () -> collect(cluster, listed, BranchAlerts.TIMEOUT),
                             node.store::isGateway));
             running.web()
                     .addRoutes(
@@ -63,7 +67,7 @@ public final class BranchesFeature implements Feature {
             follow(
                     node,
                     running,
-                    node.closer.add(new BranchFollower(local, reports, node.audit, InstantSource.system())));
+                    node.closer.add(new BranchFollower(local, reportsNow, node.audit, InstantSource.system())));
         };
     }
 
@@ -78,8 +82,9 @@ public final class BranchesFeature implements Feature {
         node.apps.sources.onBranchCheck(loop::request);
     }
 
-    private static ClusterReport collect(ClusterServices cluster, Duration timeout) throws InterruptedException {
-        var responses = cluster.nodes.all(
+    private static ClusterReport collect(ClusterServices cluster, Nodes nodes, Duration timeout)
+            throws InterruptedException {
+        var responses = nodes.all(
                 cluster.views.current(),
                 timeout,
                 node -> node.api(BranchReports.class).report());

@@ -145,7 +145,11 @@ public final class CoursesFeature implements Feature {
                 node.users.statuses,
                 AccountStarts.DEFAULT_TIMEOUT);
         EarlyEditors editors = new EarlyEditors(
-                courses, node.apps.catalog(), starts, running.web().history, running.placements()::isLeadingGateway);
+                courses,
+                node.apps.catalog(),
+                starts,
+                running.web().history.withoutWaiting(),
+                running.placements()::isLeadingGateway);
         Loop loop = node.closer.add(Loop.onDemand("course-editors", EarlyEditors.CHECK_INTERVAL, editors));
         records.subscribe((_, record) -> {
             if (record.editors().value()) loop.request();

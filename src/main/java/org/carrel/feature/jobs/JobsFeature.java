@@ -35,7 +35,7 @@ public final class JobsFeature implements Feature {
                     node.settings.portal(), node.users.statuses, node.extensions.require(UserAddresses.class));
             node.closer.add(new JobNotifier(new JobNotifier.Parts(
                     running.cluster().gateways(),
-                    since -> endedSince(running.web().history, since),
+                    since -> endedSince(running.web().history.withoutWaiting(), since),
                     claims,
                     node.mail.get(),
                     mail,

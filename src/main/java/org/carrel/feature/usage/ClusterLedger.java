@@ -24,13 +24,19 @@ public record ClusterLedger(Views views, Nodes nodes) implements UsageReports {
             return combine(usageQuery, nodes.all(views.current(), REPORT_TIMEOUT, tallyOf(usageQuery)));
         Responses<MachineUsageRecords> responses = machines(usageQuery.from(), usageQuery.until(), List.of());
         UsageAggregator tally = new UsageAggregator(usageQuery);
-        tally.add(responses.answers().values().stream().reduce(MachineUsageRecords.NOTHING, MachineUsageRecords::merge));
+        tally.add(
+                responses.answers().values().stream().reduce(MachineUsageRecords.NOTHING, MachineUsageRecords::merge));
         return new Report(tally.lines(), responses.unreachable());
     }
 
     /// Reports the usage of sessions without waiting for joining nodes, so that a quota check delays no start.
     Report reportNow(UsageQuery usageQuery, Duration timeout) throws InterruptedException {
         return combine(usageQuery, nodes.listedIn(views.current(), timeout, tallyOf(usageQuery)));
+    }
+
+    /// Returns a ledger for background work, which waits for no joining node.
+    ClusterLedger withoutWaiting() {
+        return new ClusterLedger(views, nodes.withoutWaiting());
     }
 
     private static Nodes.Query<List<UsageLine>> tallyOf(UsageQuery usageQuery) {

@@ -84,7 +84,7 @@ public final class UsageFeature implements Feature, StoredLedger {
                 UsageReports reports = ledger.reports(all);
                 extensions.provide(UsageReports.class, reports);
                 extensions.provide(UsedTime.class, ledger.usedTime(all));
-                extensions.provide(MachineRuns.class, ledger.machineRuns(all));
+                extensions.provide(MachineRuns.class, ledger.machineRuns(all.withoutWaiting()));
                 extensions.provide(QuotaUsage.class, reports::timeByUser);
                 running.web().addPages(pages(running.web().responses));
                 running.web().addTab(Tab.admin("usage", 50));

@@ -47,10 +47,11 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
                 .toList();
     }
 
-    /// Returns the inventories of the nodes that respond in time.
+    /// Returns the inventories of the nodes that respond in time. Waits for no joining node, because the callers
+    /// compare the responses with `view`.
     static Map<NodeName, ReplicaService.Inventory> inventories(Nodes nodes, View view, Duration timeout)
             throws InterruptedException {
-        return nodes.all(view, timeout, node -> node.api(ReplicaService.class).inventory())
+        return nodes.listedIn(view, timeout, node -> node.api(ReplicaService.class).inventory())
                 .answers();
     }
 

@@ -20,7 +20,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.cluster.WaitingNodes;
 import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.HomeAdditions;
@@ -31,6 +33,7 @@ import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
+import org.carrel.support.TestJoins;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -347,6 +350,17 @@ class ReplicationTest {
         lab.settle();
         assertThat(lab.replicaNode()).isNotSameAs(holder);
         assertThat(n1.problems()).isEmpty();
+    }
+
+    @Test
+    void the_alerts_do_not_wait_for_a_joining_node() {
+        Machine n2 = lab.node(2);
+        TestJoins joins = new TestJoins();
+        joins.connections.put(new NodeId("00000000000000ff"), Duration.ZERO);
+        joins.afterWait(joins.connections::clear);
+        var nodes = new WaitingNodes(n2::at, n2.board::current, joins.joinWait(n2.board::current, lab.clock));
+        new OtherNodesHomeProblems(n2.registry, n2.board, nodes).activeAlerts();
+        assertThat(joins.hasWaited()).isFalse();
     }
 
     @Test
