@@ -52,9 +52,9 @@ record ClusterResetCheck(NodeName local, Views views, Nodes nodes) implements Re
 
     @Override
     public boolean allows(UserId user, String stamp) throws InterruptedException {
+        Nodes.Responses<Boolean> responses = nodes.all(
+                views.current(), TIMEOUT, node -> node.api(ResetCheck.class).allows(user, stamp));
         View view = views.current();
-        Nodes.Responses<Boolean> responses =
-                nodes.all(view, TIMEOUT, node -> node.api(ResetCheck.class).allows(user, stamp));
         List<NodeName> objecting = Stream.concat(
                         responses.unreachable().stream(), responses.answers().keySet().stream())
                 .filter(node -> !node.equals(local) && ClusterUnusedAccounts.mayBeGateway(node, view))

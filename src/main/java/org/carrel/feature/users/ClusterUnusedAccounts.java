@@ -49,9 +49,9 @@ record ClusterUnusedAccounts(Views views, Nodes nodes) implements UnusedAccounts
     /// @throws IOException if a gateway does not respond
     @Override
     public Optional<String> stampOf(UserId name) throws IOException, InterruptedException {
+        Nodes.Responses<Optional<String>> responses = nodes.all(
+                views.current(), TIMEOUT, node -> node.api(UnusedAccounts.class).stampOf(name));
         View view = views.current();
-        Nodes.Responses<Optional<String>> responses =
-                nodes.all(view, TIMEOUT, node -> node.api(UnusedAccounts.class).stampOf(name));
         for (NodeName node : responses.unreachable())
             if (mayBeGateway(node, view)) throw new IOException(node + " did not respond");
         Set<Optional<String>> stamps = Set.copyOf(responses.answers().values());

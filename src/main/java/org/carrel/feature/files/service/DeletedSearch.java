@@ -59,7 +59,7 @@ final class DeletedSearch {
         return new FileManager.Deleted(
                 List.copyOf(newest.values()),
                 responses.answers().values().stream().allMatch(it -> it.isComplete),
-                router.nodes().silentWithHomes(view, responses, NodeFiles.class));
+                router.nodes().silentWithHomes(router.views().current(), responses, NodeFiles.class));
     }
 
     private static DeletedSearch onNode(FileRouter router, NodeFiles node, AccountId account, HomePath folder)

@@ -181,7 +181,8 @@ public record FileRouter(
                         .thenComparing(it -> UUID.nameUUIDFromBytes(
                                 (account.value() + " " + it.getKey()).getBytes(StandardCharsets.UTF_8))))
                 .map(Map.Entry::getKey)
-                .orElseThrow(() -> new FileFailure(hasOnlyEngines(view) ? Reason.UNSUPPORTED : Reason.UNAVAILABLE));
+                .orElseThrow(() ->
+                        new FileFailure(hasOnlyEngines(views.current()) ? Reason.UNSUPPORTED : Reason.UNAVAILABLE));
     }
 
     private static boolean hasOnlyEngines(View view) {

@@ -51,16 +51,17 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
     /// compare the responses with `view`.
     static Map<NodeName, ReplicaService.Inventory> inventories(Nodes nodes, View view, Duration timeout)
             throws InterruptedException {
-        return nodes.listedIn(view, timeout, node -> node.api(ReplicaService.class).inventory())
+        return nodes.listedIn(
+                        view, timeout, node -> node.api(ReplicaService.class).inventory())
                 .answers();
     }
 
     private Listing all(Duration timeout) throws InterruptedException {
         Map<Owner, List<LocatedReplica>> all = new HashMap<>();
         Map<Owner, ReplicaService.Returned> returned = new HashMap<>();
+        var responses = nodes.all(
+                views.current(), timeout, node -> node.api(ReplicaService.class).inventory());
         View view = views.current();
-        var responses =
-                nodes.all(view, timeout, node -> node.api(ReplicaService.class).inventory());
         responses.answers().forEach((node, kept) -> {
             // A copy from `LocalSnapshots` is on the home's own disk, so it must not look like protection.
             for (ReplicaService.Replica replica : kept.replicas())
