@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.carrel.cluster.JoinWait;
 import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
@@ -24,6 +25,12 @@ public record PublishPeers(Supplier<ContentPeers> peers) {
 
     boolean isAnyJoining() {
         return peers.get().nodes().joinWait().isAnyJoining();
+    }
+
+    /// Waits for the joining nodes whose roles and versions are not known yet.
+    void awaitRoles() throws InterruptedException {
+        JoinWait joinWait = peers.get().nodes().joinWait();
+        joinWait.awaitWhile(() -> joinWait.hasUnlisted() || joinWait.lacksReport());
     }
 
     void awaitJoiningNodes() throws InterruptedException {

@@ -410,7 +410,6 @@ public record PublishedApps(
     public AppVersion upload(Actor actor, String app, InputStream bundle)
             throws PublishRefusal, IOException, InterruptedException {
         PublishedApp found = findForUpload(actor, app);
-        awaitGatewayVersions(actor);
         ArchiveStore.Stored<Requirements> stored =
                 BundleArchive.store(archives, bundle, maxBundleBytes(), file -> inspect(actor, file));
         AtomicInteger id = new AtomicInteger();
@@ -441,14 +440,16 @@ public record PublishedApps(
         return toolchain.inspect(manifest);
     }
 
-    /// Waits for the versions of the other gateways, if `requireSandboxedPins` needs them.
-    private void awaitGatewayVersions(Actor actor) throws InterruptedException {
-        if (actor.isItem() && policy.pathMode()) shared.others().awaitJoiningNodes();
-    }
-
     /// Old gateways show a pin in a session, where the scripts that an item wrote would run on the portal's origin.
     private void requireSandboxedPins(Actor actor) throws PublishRefusal {
         if (!actor.isItem() || !policy.pathMode()) return;
+        try {
+            shared.others().awaitRoles();
+        } catch (InterruptedException closing) {
+            // The check of an archive can throw only a refusal.
+            Thread.currentThread().interrupt();
+            throw new PublishRefusal(503, "this server is shutting down; write the pin again");
+        }
         View cluster = shared.others().view();
         if (!Gateways.knowsAllRoles(cluster))
             throw new PublishRefusal(503, "a node is still joining; write the pin again in a moment");
@@ -475,7 +476,6 @@ public record PublishedApps(
                         "this version of the app does not exist, or has not reached this server yet;"
                                 + " only the newest " + VersionHistory.VERSIONS_KEPT + " versions are kept"));
         UserId user = nameOf(actor.who());
-        awaitGatewayVersions(actor);
         requireSandboxedPins(actor);
         if (actor.isItem()) requireOwnPin(actor, wanted);
         else items.recordDeployment(user, found, wanted, activates);

@@ -3,6 +3,9 @@ package org.carrel.feature.publishing.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +50,7 @@ import org.carrel.feature.publishing.model.Release;
 import org.carrel.session.StartResult;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
+import org.carrel.support.TestJoins;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -340,6 +344,27 @@ class ContentKeysTest {
             assertRefused(() -> publishing.deploy(item, pin, uploaded, true));
         }
         deploy(pathMode ? ADA : item, pin, PIN);
+    }
+
+    @Test
+    void a_pin_waits_for_a_node_that_joins_during_the_upload(@TempDir Path directory) throws Exception {
+        lab.close();
+        lab = new PublishingFixture(directory, 2, true);
+        publishing = lab.node(1).publishing;
+        setGroups(ADA, "publishers");
+        item = new Publishing.Actor(Principal.ofItem(publish(ADA, "tides", CODE)), ADA.head());
+        String pin = publish(item, "cars", PIN);
+        TestJoins joins = lab.node(1).joins;
+        InputStream bundle = new FilterInputStream(PublishingFixture.bundle("data")) {
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                lab.node(2).hasReported = false;
+                joins.sinceNewMember = Duration.ZERO;
+                joins.afterWait(() -> lab.node(2).hasReported = true);
+                return super.read(buffer, offset, length);
+            }
+        };
+        assertThat(publishing.upload(item, pin, bundle).number()).isEqualTo(2);
     }
 
     @Test
