@@ -3,10 +3,8 @@ package org.carrel.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
 import org.carrel.api.ApiProtocol;
-import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
@@ -63,15 +61,9 @@ class ClusterWideUserTest {
         }
     }
 
-    /// Sends a change with retries. The first user can be added only after every node has reported its users file,
-    /// which a newly started node may be slow to do.
     private static void post(RunningCarrel at, String path, String body) throws Exception {
-        Await.until("all machines have told whom they know", Duration.ofMinutes(1), () -> {
-            RawHttp answer = asAdministrator(at, path, body);
-            if (answer.body().contains("try again in a moment")) return false;
-            assertThat(answer.statusLine()).as(answer.body()).contains(" 20");
-            return true;
-        });
+        RawHttp answer = asAdministrator(at, path, body);
+        assertThat(answer.statusLine()).as(answer.body()).contains(" 20");
     }
 
     /// Sends a request with the administrator's password, which every change to a user requires.

@@ -26,6 +26,8 @@ import org.carrel.domain.user.UserId;
 /// responds again.
 public final class RemoteUsersFiles implements RemoteUserNames {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    /// The timeout of the second query, which is sent if a gateway has just started. Its first responses are slow.
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
     private final Views views;
     private final Nodes nodes;
@@ -53,7 +55,14 @@ public final class RemoteUsersFiles implements RemoteUserNames {
     }
 
     private void refresh() throws InterruptedException {
-        Responses<FileUsers> responses = nodes.all(views.current(), TIMEOUT, node -> node.fileUsers(""));
+        Nodes.Query<FileUsers> query = node -> node.fileUsers("");
+        update(nodes.all(views.current(), TIMEOUT, query));
+        if (unansweredGateway.filter(nodes.joinWait()::hasJustConnected).isPresent())
+            update(nodes.listedIn(views.current(), RETRY_TIMEOUT, query));
+        lastRefresh = clock.instant();
+    }
+
+    private void update(Responses<FileUsers> responses) {
         View view = views.current();
         usersByNode.putAll(responses.answers());
         usersByNode
@@ -67,6 +76,5 @@ public final class RemoteUsersFiles implements RemoteUserNames {
         unansweredGateway = responses.unreachable().stream()
                 .filter(node -> !usersByNode.containsKey(node) && isReachable.test(node))
                 .findFirst();
-        lastRefresh = clock.instant();
     }
 }

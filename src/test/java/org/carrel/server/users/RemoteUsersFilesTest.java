@@ -3,6 +3,7 @@ package org.carrel.server.users;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.registry.RemoteUserNames.Availability;
 import org.carrel.cluster.FileUsers;
+import org.carrel.cluster.WaitingNodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
@@ -18,6 +20,7 @@ import org.carrel.domain.node.Metadata;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.FakeNode;
 import org.carrel.support.TestClock;
+import org.carrel.support.TestJoins;
 import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
@@ -31,18 +34,26 @@ class RemoteUsersFilesTest {
     /// lacks the call.
     private final Map<NodeName, List<String>> files = new HashMap<>();
 
+    private final TestJoins joins = new TestJoins();
     private final RemoteUsersFiles others = new RemoteUsersFiles(
-            views,
-            node -> new FakeNode() {
-                @Override
-                public FileUsers fileUsers(String known) throws IOException {
-                    if (!files.containsKey(node)) throw new IOException("the node answered 404: no such call");
-                    TreeMap<String, String> users = new TreeMap<>();
-                    files.get(node).forEach(user -> users.put(user, "1"));
-                    return new FileUsers(users.toString(), users);
+            views, new WaitingNodes(this::at, views::current, joins.joinWait(views::current, clock)), clock);
+    private volatile boolean failsOnce;
+
+    private FakeNode at(NodeName node) {
+        return new FakeNode() {
+            @Override
+            public FileUsers fileUsers(String known) throws IOException {
+                if (failsOnce) {
+                    failsOnce = false;
+                    throw new IOException("timed out");
                 }
-            },
-            clock);
+                if (!files.containsKey(node)) throw new IOException("the node answered 404: no such call");
+                TreeMap<String, String> users = new TreeMap<>();
+                files.get(node).forEach(user -> users.put(user, "1"));
+                return new FileUsers(users.toString(), users);
+            }
+        };
+    }
 
     private Availability statusOfAda(OtherNode.State ofN2) throws InterruptedException {
         views.publish(new View(
@@ -63,6 +74,15 @@ class RemoteUsersFilesTest {
         assertThat(statusOfAda(OtherNode.State.UP)).isEqualTo(new Availability.Taken(N2));
         files.clear();
         assertThat(statusOfAda(OtherNode.State.UNREACHABLE)).isEqualTo(new Availability.Taken(N2));
+    }
+
+    @Test
+    void a_gateway_that_has_just_started_is_asked_again() throws Exception {
+        files.put(N2, List.of("ada"));
+        failsOnce = true;
+        joins.connections.put(
+                TestMembers.node(2, OtherNode.State.UP, 1, Metadata.NONE).id(), Duration.ZERO);
+        assertThat(statusOfAda(OtherNode.State.UP)).isEqualTo(new Availability.Taken(N2));
     }
 
     @Test
