@@ -172,7 +172,7 @@ class EngineChurnTest {
         Await.until("a response to " + method + " " + path, TIMEOUT, () -> {
             try {
                 response.set(carrel.send("ada", method, path, body));
-                return !response.get().body().contains("try again in a moment");
+                return true;
             } catch (IOException killed) {
                 return false;
             }

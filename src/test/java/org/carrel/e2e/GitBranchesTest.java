@@ -14,14 +14,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.PrivateDirectory;
-import org.carrel.base.json.Json;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
@@ -197,15 +194,10 @@ class GitBranchesTest {
     }
 
     private String start(String node, String app) throws Exception {
-        String body = Json.text(Map.of("app", app, "node", node, "name", "s" + RandomBytes.hex(4)));
-        AtomicReference<String> id = new AtomicReference<>();
-        Await.until(app + " is accepted on " + node, () -> {
-            var response = n1.send("admin", "POST", "/api/v1/sessions", body);
-            id.set(n1.json(response.body()).path("id").asText());
-            return response.statusCode() / 100 == 2;
-        });
-        n1.awaitState("admin", id.get(), "ready");
-        return id.get();
+        n1.awaitApp(node, app);
+        return n1.startAt(node, "admin", app, "s" + RandomBytes.hex(4))
+                .get("id")
+                .asText();
     }
 
     private List<String> versionsOnDisk(int node) throws IOException {

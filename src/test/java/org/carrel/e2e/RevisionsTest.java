@@ -2,6 +2,7 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,10 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
@@ -22,7 +21,6 @@ import org.carrel.api.RevisionStatus;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.PrivateDirectory;
-import org.carrel.base.json.Json;
 import org.carrel.support.Await;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
@@ -200,16 +198,12 @@ class RevisionsTest {
     }
 
     private void startAndStop(String node, String app) throws Exception {
-        String body = Json.text(Map.of("app", app, "node", node, "name", "s" + RandomBytes.hex(4)));
-        AtomicReference<String> id = new AtomicReference<>();
-        Await.until(app + " is accepted on " + node, () -> {
-            var response = n1.send("admin", "POST", "/api/v1/sessions", body);
-            id.set(n1.json(response.body()).path("id").asText());
-            return response.statusCode() / 100 == 2;
-        });
-        assertThat(n1.awaitState("admin", id.get(), "ready").get("node").asText())
-                .isEqualTo(node);
-        n1.send("admin", "DELETE", "/api/v1/sessions/" + id.get(), "");
+        // After a partition, the gateway may receive the revision later than the node.
+        n1.awaitApp("n1", app);
+        n1.awaitApp(node, app);
+        JsonNode session = n1.startAt(node, "admin", app, "s" + RandomBytes.hex(4));
+        assertThat(session.get("node").asText()).isEqualTo(node);
+        n1.send("admin", "DELETE", "/api/v1/sessions/" + session.get("id").asText(), "");
     }
 
     /// Adds an app that starts only if its session can read the app's files.

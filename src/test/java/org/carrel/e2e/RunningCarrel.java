@@ -357,6 +357,17 @@ public final class RunningCarrel implements AutoCloseable {
         return states;
     }
 
+    /// Waits until this gateway sees that the node is up and can start the app.
+    void awaitApp(String node, String app) throws Exception {
+        Await.until(node + " is up and has " + app, () -> {
+            JsonNode info = get("admin", "/api/v1/nodes/" + node);
+            return info.path("state").asText().equals("up")
+                    && info.path("apps")
+                            .valueStream()
+                            .anyMatch(it -> it.asText().equals(app));
+        });
+    }
+
     /// Starts a session on the given node, and waits until it is ready.
     JsonNode startAt(String node, String user, String app, String name) throws Exception {
         String body = "{\"app\":\"" + app + "\",\"name\":\"" + name + "\",\"node\":\"" + node + "\"}";
