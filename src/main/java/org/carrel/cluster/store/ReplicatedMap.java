@@ -150,11 +150,17 @@ public final class ReplicatedMap<V> {
     /// node. This takes a few milliseconds, or up to a second if a node has just failed. An interrupt ends the wait
     /// and leaves the thread's interrupt status set.
     public void awaitReplication() {
+        // The caller may have read a change that another thread has not yet added to the log.
+        awaitCurrentWrite();
         try {
             store.awaitReplication(type.name());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private synchronized void awaitCurrentWrite() {
+        // Writers hold this lock until their changes are in the log.
     }
 
     private boolean hasRoom(int limit) {

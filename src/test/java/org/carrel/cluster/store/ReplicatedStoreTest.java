@@ -67,6 +67,21 @@ class ReplicatedStoreTest {
     }
 
     @Test
+    void a_reader_that_awaits_replication_waits_for_the_write_that_it_has_seen() throws Exception {
+        ReplicatedMap<Room> rooms = reopened(ROOMS);
+        Thread reader = new Thread(rooms::awaitReplication);
+        boolean[] hasWaited = {false};
+        rooms.subscribe((_, _) -> {
+            reader.start();
+            while (reader.isAlive() && reader.getState() != Thread.State.BLOCKED) Thread.onSpinWait();
+            hasWaited[0] = reader.isAlive();
+        });
+        admit(rooms, "lab", "bob");
+        reader.join();
+        assertThat(hasWaited).containsExactly(true);
+    }
+
+    @Test
     void records_survive_a_restart_in_a_private_file() throws IOException {
         admit(reopened(ROOMS), "lab", "bob");
         assertThat(guests(reopened(ROOMS), "lab")).containsExactly("bob");
