@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class SettingsFacts {
     private static final String NO_KEY = "no-such-key";
     /// A report has at most 100 findings, and other errors need room too.
-    private static final int WORDS_PER_FILE = 50;
+    private static final int KEYS_PER_FILE = 50;
     /// Sections whose keys depend on other keys.
     private static final Map<String, List<String>> VARIANTS = Map.of(
             "sign-in.providers.", List.of("NAME[kind=oidc]", "NAME[kind=ldap]", "NAME[kind=pam]", "NAME[kind=header]"));
@@ -66,10 +66,10 @@ final class SettingsFacts {
     /// make another key unknown, so a word is ruled out only by a file in which every word is unknown.
     private Set<String> possibleKeys(String section, Set<String> candidates) throws IOException {
         Set<String> possible = new TreeSet<>(candidates);
-        for (List<String> words : candidates.stream()
-                .gather(Gatherers.windowFixed(WORDS_PER_FILE))
+        for (List<String> batch : candidates.stream()
+                .gather(Gatherers.windowFixed(KEYS_PER_FILE))
                 .toList()) {
-            Set<String> unknown = new TreeSet<>(words);
+            Set<String> unknown = new TreeSet<>(batch);
             boolean hasShrunk = true;
             while (hasShrunk) hasShrunk = unknown.retainAll(unknownKeys(section, unknown));
             possible.removeAll(unknown);
@@ -96,7 +96,7 @@ final class SettingsFacts {
         return unknownKeys(section, Set.of(word)).contains(word);
     }
 
-    private List<String> unknownKeys(String path, Set<String> words) throws IOException {
+    private List<String> unknownKeys(String path, Set<String> keys) throws IOException {
         ObjectNode settings = JsonNodeFactory.instance.objectNode();
         ObjectNode section = settings;
         for (String part : DOT.splitAsStream(path).filter(it -> !it.isEmpty()).toList()) {
@@ -104,7 +104,7 @@ final class SettingsFacts {
             NEIGHBOR.matcher(part).results().forEach(pair -> inner.put(pair.group(1), pair.group(2)));
             section = inner;
         }
-        words.forEach(section::putObject);
+        keys.forEach(section::putObject);
         Files.writeString(file, settings.toPrettyString()); // JSON is valid YAML.
         return EntryPoints.settingsProblems(file).stream()
                 .filter(problem -> problem.startsWith("unknown key"))

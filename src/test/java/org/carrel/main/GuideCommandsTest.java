@@ -24,7 +24,7 @@ class GuideCommandsTest {
             "(?m)(?:^|[ /`])carrel (?!carrel )((?:import |service (?=[iu])|pool |published (?=[a-z])|user )?[a-z][a-z-]*)(?:(?<!,) [^\\s`;#>&]+)*");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]+");
     private static final Pattern LISTED = Pattern.compile("(?m)^  ([a-z-]+) {2,}");
-    private static final Set<String> BUILD_SCRIPT_COMMANDS = Set.of("build", "test", "dist");
+    private static final Set<String> BUILD_SCRIPT_COMMANDS = Set.of("build", "test", "dist", "check-sources", "format");
 
     private final Map<String, String> usages = new TreeMap<>();
 
