@@ -66,7 +66,7 @@ rejects eslint no-undef bench/replay/record.mjs 'export const a   = missing\n'
 
 write src/test/new.js "$UNFORMATTED_JAVASCRIPT"
 lint --format || fail '--format failed'
-[ "$(cat "$box/src/test/new.js")" = "export const a = 'text';" ] || fail '--format did not rewrite a new file'
+[ "$(cat "$box/src/test/new.js")" = 'export const a = "text";' ] || fail '--format did not rewrite a new file'
 grep -q 'a   = "text"' "$box/bench/replay/shiny.mjs" || fail '--format rewrote an older file'
 
 echo "lint: $tests tests, 0 failed"

@@ -1,12 +1,12 @@
 // The card on the demo's Home, which introduces the users and offers four things to try.
 // Only the demo adds this script to the page (see DemoCard.java).
-import { facts, poll, post, remove, signOut } from './api.js';
-import { fill, h } from './dom.js';
-import { say, toast } from './frame.js';
-import { mine } from './home.js';
-import { said } from './said.js';
-import { tell } from './signed.js';
-import { n, t } from './words.js';
+import { facts, poll, post, remove, signOut } from "./api.js";
+import { fill, h } from "./dom.js";
+import { say, toast } from "./frame.js";
+import { mine } from "./home.js";
+import { said } from "./said.js";
+import { tell } from "./signed.js";
+import { n, t } from "./words.js";
 
 /** @typedef {import("./translate.js").Message} Message */
 /** @typedef {{ id: string, title: string }} AppLink */
@@ -14,9 +14,9 @@ import { n, t } from './words.js';
 /** @typedef {{ editor?: AppLink, classApp: AppLink, students: number, arriving: boolean, classProblem?: Message, nodes: DemoNode[], nodeProblem?: Message }} Demo */
 
 const REFRESH_MS = 1000;
-const CHIPS = { up: 'ready', stopping: 'draining', stopped: 'lost', starting: 'starting' };
+const CHIPS = { up: "ready", stopping: "draining", stopped: "lost", starting: "starting" };
 const { user } = facts().me;
-const card = h('section.sheet.demo', { id: 'demo', 'aria-labelledby': 'demo-heading' });
+const card = h("section.sheet.demo", { id: "demo", "aria-labelledby": "demo-heading" });
 
 /** @type {Demo | undefined} */
 let shown;
@@ -27,7 +27,7 @@ let actions = 0;
 
 await new Promise((done) =>
   document.head.append(
-    h('link', { rel: 'stylesheet', href: new URL('demo.css', import.meta.url).href, onload: done, onerror: done }),
+    h("link", { rel: "stylesheet", href: new URL("demo.css", import.meta.url).href, onload: done, onerror: done }),
   ),
 );
 refresh();
@@ -36,7 +36,7 @@ async function refresh() {
   const before = actions;
   try {
     if (!document.hidden) {
-      const [demo] = await Promise.all([poll('/demo'), findAssignment()]);
+      const [demo] = await Promise.all([poll("/demo"), findAssignment()]);
       if (before === actions) show(demo);
     }
   } catch {
@@ -47,8 +47,8 @@ async function refresh() {
 
 /** The assignment is handed out shortly after the demo has started. Without it, the card links to the editor. */
 async function findAssignment() {
-  if (user !== 'ada' || assignmentUrl || (shown && !shown.editor)) return;
-  const { items } = await poll('/deadlines', 404).catch(() => ({ items: [] }));
+  if (user !== "ada" || assignmentUrl || (shown && !shown.editor)) return;
+  const { items } = await poll("/deadlines", 404).catch(() => ({ items: [] }));
   assignmentUrl = items.find((/** @type {{ appTitle?: string }} */ item) => item.appTitle)?.url;
 }
 
@@ -58,9 +58,9 @@ function show(demo) {
   shown = demo;
   fill(
     card,
-    h('h2', { id: 'demo-heading' }, t('demo.title')),
-    h('p.soft', {}, t('demo.users')),
-    h('ol.demo-steps', {}, workStep(demo), classStep(demo), nodeStep(demo), teachStep(demo)),
+    h("h2", { id: "demo-heading" }, t("demo.title")),
+    h("p.soft", {}, t("demo.users")),
+    h("ol.demo-steps", {}, workStep(demo), classStep(demo), nodeStep(demo), teachStep(demo)),
   );
   if (!card.isConnected) mine.before(card);
 }
@@ -79,20 +79,20 @@ function announceChanges(demo) {
  * @param {any[]} content
  */
 function step(name, title, ...content) {
-  return h('li', { key: name, id: `demo-${name}` }, h('h3', {}, title), content);
+  return h("li", { key: name, id: `demo-${name}` }, h("h3", {}, title), content);
 }
 
 /** @param {Demo} demo */
 function workStep(demo) {
   const { editor, classApp } = demo;
-  const text = editor ? t('demo.work.text') : t('demo.work.no-editor');
+  const text = editor ? t("demo.work.text") : t("demo.work.no-editor");
   const label =
-    editor && assignmentUrl ? t('demo.work.assignment') : t('demo.open', { app: (editor ?? classApp).title });
+    editor && assignmentUrl ? t("demo.work.assignment") : t("demo.open", { app: (editor ?? classApp).title });
   return step(
-    'work',
-    t('demo.work.title'),
-    h('p.soft', {}, text),
-    h('div.row', {}, h('a.button.primary', { href: workUrl(demo) }, label)),
+    "work",
+    t("demo.work.title"),
+    h("p.soft", {}, text),
+    h("div.row", {}, h("a.button.primary", { href: workUrl(demo) }, label)),
   );
 }
 
@@ -105,46 +105,46 @@ function workUrl({ editor, classApp }) {
 function classStep(demo) {
   const isPresent = demo.students > 0 && !demo.arriving;
   const toggle = isPresent
-    ? button(t('demo.class.leave'), () => remove('/demo/class'))
-    : button(t('demo.class.arrive'), () => post('/demo/class'), demo.arriving);
+    ? button(t("demo.class.leave"), () => remove("/demo/class"))
+    : button(t("demo.class.arrive"), () => post("/demo/class"), demo.arriving);
   return step(
-    'class',
-    t('demo.class.title'),
-    h('p.soft', {}, t(demo.nodes.length > 1 ? 'demo.class.text' : 'demo.class.one-node', { app: demo.classApp.title })),
-    h('div.row', {}, toggle, h('a.button.quiet', { href: '/cluster' }, t('demo.cluster'))),
-    (demo.arriving || isPresent) && h('p.hint', {}, classStatus(demo)),
+    "class",
+    t("demo.class.title"),
+    h("p.soft", {}, t(demo.nodes.length > 1 ? "demo.class.text" : "demo.class.one-node", { app: demo.classApp.title })),
+    h("div.row", {}, toggle, h("a.button.quiet", { href: "/cluster" }, t("demo.cluster"))),
+    (demo.arriving || isPresent) && h("p.hint", {}, classStatus(demo)),
     problem(demo.classProblem),
   );
 }
 
 /** @param {Demo} demo */
 function classStatus({ arriving, students }) {
-  return arriving ? t('demo.class.arriving', { count: students }) : n('demo.class.present', students);
+  return arriving ? t("demo.class.arriving", { count: students }) : n("demo.class.present", students);
 }
 
 /** @param {Demo} demo */
 function nodeStep(demo) {
   const { nodes, editor } = demo;
-  const title = t('demo.node.title');
-  if (nodes.length === 1) return step('node', title, h('p.soft', {}, t('demo.node.single')));
-  if (!nodes.some((node) => node.controllable)) return step('node', title, h('p.soft', {}, t('demo.node.upgraded')));
-  const allUp = nodes.every((node) => node.state === 'up');
+  const title = t("demo.node.title");
+  if (nodes.length === 1) return step("node", title, h("p.soft", {}, t("demo.node.single")));
+  if (!nodes.some((node) => node.controllable)) return step("node", title, h("p.soft", {}, t("demo.node.upgraded")));
+  const allUp = nodes.every((node) => node.state === "up");
   const isWorkLost = nodes.some(
     (node) =>
-      node.state === 'stopped' && node.unreachable && (editor ? node.adasHome && user === 'ada' : node.ownSession),
+      node.state === "stopped" && node.unreachable && (editor ? node.adasHome && user === "ada" : node.ownSession),
   );
   return step(
-    'node',
+    "node",
     title,
-    h('p.soft', {}, t(editor ? 'demo.node.text' : 'demo.node.no-editor')),
+    h("p.soft", {}, t(editor ? "demo.node.text" : "demo.node.no-editor")),
     h(
-      'ul.demo-nodes',
+      "ul.demo-nodes",
       {},
       nodes.map((node) => nodeRow(node, allUp)),
     ),
-    nodes.some((node) => node.state === 'stopping' && node.adasHome) && h('p.hint', {}, t('demo.node.waiting')),
-    nodes.some((node) => node.state === 'stopped' && !node.unreachable) && h('p.hint', {}, t('demo.node.noticing')),
-    isWorkLost && h('div.row', {}, h('a.button.primary', { href: workUrl(demo) }, t('demo.node.continue'))),
+    nodes.some((node) => node.state === "stopping" && node.adasHome) && h("p.hint", {}, t("demo.node.waiting")),
+    nodes.some((node) => node.state === "stopped" && !node.unreachable) && h("p.hint", {}, t("demo.node.noticing")),
+    isWorkLost && h("div.row", {}, h("a.button.primary", { href: workUrl(demo) }, t("demo.node.continue"))),
     problem(demo.nodeProblem),
   );
 }
@@ -155,36 +155,36 @@ function nodeStep(demo) {
  */
 function nodeRow({ name, state, controllable, sessions, adasHome, ownSession }, allUp) {
   const control =
-    state === 'stopped' || state === 'starting'
-      ? button(t('demo.node.start'), () => post(`/demo/nodes/${name}/start`), state === 'starting', name)
-      : button(t('demo.node.stop'), () => post(`/demo/nodes/${name}/stop`), !allUp, name);
-  const mark = adasHome ? t('demo.node.home') : ownSession && t('demo.node.yours');
+    state === "stopped" || state === "starting"
+      ? button(t("demo.node.start"), () => post(`/demo/nodes/${name}/start`), state === "starting", name)
+      : button(t("demo.node.stop"), () => post(`/demo/nodes/${name}/stop`), !allUp, name);
+  const mark = adasHome ? t("demo.node.home") : ownSession && t("demo.node.yours");
   return h(
-    'li',
-    { key: name, 'data-node': name },
-    h('strong', {}, name),
+    "li",
+    { key: name, "data-node": name },
+    h("strong", {}, name),
     h(
-      'p.facts',
+      "p.facts",
       {},
       h(`span.chip.${CHIPS[state]}`, {}, t(`demo.state.${state}`)),
-      h('span', {}, n('demo.node.sessions', sessions)),
-      mark && h('strong', {}, mark),
+      h("span", {}, n("demo.node.sessions", sessions)),
+      mark && h("strong", {}, mark),
     ),
-    controllable ? control : h('span.hint', {}, t('demo.node.first')),
+    controllable ? control : h("span.hint", {}, t("demo.node.first")),
   );
 }
 
 /** @param {Demo} demo */
 function teachStep({ editor }) {
   const action =
-    user === 'ben'
-      ? h('a.button.plain', { href: '/courses' }, t('demo.teach.open'))
-      : h('button.plain', { type: 'button', onclick: switchUser }, t('demo.teach.sign-in'));
+    user === "ben"
+      ? h("a.button.plain", { href: "/courses" }, t("demo.teach.open"))
+      : h("button.plain", { type: "button", onclick: switchUser }, t("demo.teach.sign-in"));
   return step(
-    'teach',
-    t('demo.teach.title'),
-    h('p.soft', {}, t(editor ? 'demo.teach.text' : 'demo.teach.no-editor')),
-    h('div.row', {}, action),
+    "teach",
+    t("demo.teach.title"),
+    h("p.soft", {}, t(editor ? "demo.teach.text" : "demo.teach.no-editor")),
+    h("div.row", {}, action),
   );
 }
 
@@ -192,7 +192,7 @@ async function switchUser() {
   try {
     await signOut();
     tell(false);
-    location.assign('/sign-in?next=/courses');
+    location.assign("/sign-in?next=/courses");
   } catch (error) {
     report(error);
   }
@@ -207,12 +207,12 @@ async function switchUser() {
 function button(label, request, isUnavailable = false, subject) {
   const onclick = (/** @type {MouseEvent} */ event) => isUnavailable || event.detail > 1 || act(request);
   return h(
-    'button.plain',
+    "button.plain",
     {
-      type: 'button',
+      type: "button",
       onclick,
-      'aria-disabled': isUnavailable && 'true',
-      'aria-label': subject && `${label}: ${subject}`,
+      "aria-disabled": isUnavailable && "true",
+      "aria-label": subject && `${label}: ${subject}`,
     },
     label,
   );
@@ -231,10 +231,10 @@ async function act(request) {
 
 /** @param {unknown} error */
 function report(error) {
-  toast(error instanceof Error ? error.message : String(error), 'bad');
+  toast(error instanceof Error ? error.message : String(error), "bad");
 }
 
 /** @param {Message} [message] */
 function problem(message) {
-  return message && h('p.obstacle', { role: 'alert' }, said(message));
+  return message && h("p.obstacle", { role: "alert" }, said(message));
 }

@@ -1,9 +1,9 @@
 // The cards of the cluster page. A card is an `li` with the node's name in `data-node`. Only its first child is
 // redrawn, so a feature's script can append its own elements to a card.
-import { fill, h } from './dom.js';
-import { isSilentMachine } from './node.js';
-import { nodeCard } from './nodecard.js';
-import { n, t } from './words.js';
+import { fill, h } from "./dom.js";
+import { isSilentMachine } from "./node.js";
+import { nodeCard } from "./nodecard.js";
+import { n, t } from "./words.js";
 
 /** @typedef {import("./gauges.js").Machine} Machine */
 /** @typedef {{ element: HTMLElement, body: HTMLElement, count: number, before: number, changedAt: number }} Card */
@@ -23,11 +23,11 @@ const MARK_MS = 4000;
  * @param {() => void} drained called after a node's state was changed
  */
 export function nodeCards(me, histories, drained) {
-  const list = h('ul.nodes');
-  const summary = h('p.row.totals');
-  const legend = h('div.legend.hint');
+  const list = h("ul.nodes");
+  const summary = h("p.row.totals");
+  const legend = h("div.legend.hint");
   // Without a query, the page shares the stream of the home page. The server decides whose sessions it sends.
-  const query = me.admin ? '?all=true&newest=true' : '';
+  const query = me.admin ? "?all=true&newest=true" : "";
   /** @type {Map<string, Card>} */
   const cards = new Map();
   /** @type {Machine[]} */
@@ -41,15 +41,15 @@ export function nodeCards(me, histories, drained) {
   let timer = 0;
 
   // A card shows its state and figures without waiting for the dots and the names.
-  import('./sessiondots.js').then((module) => {
+  import("./sessiondots.js").then((module) => {
     dots = module;
     draw();
   });
-  import('./nodesessions.js').then((module) => (named = module.followSessions(me, query, drawSoon)));
+  import("./nodesessions.js").then((module) => (named = module.followSessions(me, query, drawSoon)));
   list.addEventListener(
-    'toggle',
+    "toggle",
     async () => {
-      details = await import('./nodedetails.js');
+      details = await import("./nodedetails.js");
       draw();
     },
     true,
@@ -71,14 +71,14 @@ export function nodeCards(me, histories, drained) {
     const highest = Math.max(0, ...shown.flatMap(({ count, before }) => [count, before]));
     const threshold = nodes.find((node) => node.phiThreshold)?.phiThreshold;
     const compact = nodes.length > MAX_FULL_CARDS;
-    list.classList.toggle('compact', compact);
+    list.classList.toggle("compact", compact);
     nodes.forEach((node, index) => {
       const { element, body, before } = shown[index];
       const names = named?.of(node);
       const picture = dots?.sessionDots(element, node, highest, before, names?.own ?? 0);
       const detailsOf =
-        body.querySelector('details[open]') && details?.nodeDetails(node, histories.get(node.name), threshold);
-      for (const state of ['suspect', 'unreachable']) element.classList.toggle(`is-${state}`, node.state === state);
+        body.querySelector("details[open]") && details?.nodeDetails(node, histories.get(node.name), threshold);
+      for (const state of ["suspect", "unreachable"]) element.classList.toggle(`is-${state}`, node.state === state);
       fill(
         body,
         nodeCard(node, {
@@ -94,7 +94,7 @@ export function nodeCards(me, histories, drained) {
       if (list.children[index] !== element) list.insertBefore(element, list.children[index] ?? null);
     });
     fill(summary, totals(nodes));
-    fill(legend, dots?.dotLegend(highest), threshold && h('p', {}, t('cluster.phi-hint')));
+    fill(legend, dots?.dotLegend(highest), threshold && h("p", {}, t("cluster.phi-hint")));
   }
 
   /**
@@ -120,9 +120,9 @@ export function nodeCards(me, histories, drained) {
 
 /** @type {(name: string, count: number) => Card} */
 function newCard(name, count) {
-  const body = h('div.node-body');
+  const body = h("div.node-body");
   return {
-    element: h('li.sheet.node', { id: `card-${name}`, 'data-node': name, 'aria-labelledby': `node-${name}` }, body),
+    element: h("li.sheet.node", { id: `card-${name}`, "data-node": name, "aria-labelledby": `node-${name}` }, body),
     body,
     count,
     before: count,
@@ -135,10 +135,10 @@ function totals(nodes) {
   const sessions = nodes.reduce((sum, node) => sum + (isSilentMachine(node) ? 0 : node.sessions), 0);
   return (
     nodes.length > 0 && [
-      h('span.soft', {}, `${n('cluster.count', nodes.length)} · ${n('admin.count', sessions)}`),
+      h("span.soft", {}, `${n("cluster.count", nodes.length)} · ${n("admin.count", sessions)}`),
       nodes
         .filter(isSilentMachine)
-        .map(({ name }) => h('a', { href: `#card-${name}` }, t('admin.silent', { node: name }))),
+        .map(({ name }) => h("a", { href: `#card-${name}` }, t("admin.silent", { node: name }))),
     ]
   );
 }

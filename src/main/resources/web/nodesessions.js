@@ -1,12 +1,12 @@
 // Names the sessions on each card of the cluster page. The server sends users their own sessions, and administrators
 // also the newest sessions of each node.
-import { list } from './api.js';
-import { h } from './dom.js';
-import { toast } from './frame.js';
-import { chip, isLive, isPersons, isWarm, stateOf, titleOf } from './session.js';
-import { follow } from './stream.js';
-import { ownerLabel, ownersWords } from './whose.js';
-import { n, t } from './words.js';
+import { list } from "./api.js";
+import { h } from "./dom.js";
+import { toast } from "./frame.js";
+import { chip, isLive, isPersons, isWarm, stateOf, titleOf } from "./session.js";
+import { follow } from "./stream.js";
+import { ownerLabel, ownersWords } from "./whose.js";
+import { n, t } from "./words.js";
 
 /** @typedef {import("./whose.js").Session} Session */
 /** @typedef {{ own: number, list: Element | false }} Names `own` is the number of the viewer's sessions */
@@ -39,7 +39,7 @@ export function followSessions(me, query, changed) {
   async function load() {
     const events = (newer = new Map());
     try {
-      const [titles, listed] = await Promise.all([list('/app-titles'), list(`/sessions${query || '?newest=true'}`)]);
+      const [titles, listed] = await Promise.all([list("/app-titles"), list(`/sessions${query || "?newest=true"}`)]);
       if (newer !== events) return;
       newer = undefined;
       apps = byId(titles);
@@ -48,7 +48,7 @@ export function followSessions(me, query, changed) {
       events.forEach((session, id) => update(id, session));
       changed();
     } catch (/** @type {any} */ problem) {
-      if (problem.status !== 401) toast(problem.message, 'bad');
+      if (problem.status !== 401) toast(problem.message, "bad");
     }
   }
 
@@ -57,18 +57,18 @@ export function followSessions(me, query, changed) {
 
   /** @param {Session} session */
   function row(session) {
-    const owner = isOwn(session) ? t('cluster.you') : isPersons(session) ? ownerLabel(session) : ownersWords(session);
+    const owner = isOwn(session) ? t("cluster.you") : isPersons(session) ? ownerLabel(session) : ownersWords(session);
     const title = titleOf(session, apps);
     // The card already says that its node does not respond.
-    const isNotable = !['ready', 'silent'].includes(stateOf(session));
+    const isNotable = !["ready", "silent"].includes(stateOf(session));
     return h(
-      'li',
+      "li",
       { key: session.id },
       h(
-        'span.name',
+        "span.name",
         { title: `${owner} ${title}`.trim() },
-        owner && [h('b', {}, owner), ' '],
-        h('span.soft', {}, title),
+        owner && [h("b", {}, owner), " "],
+        h("span.soft", {}, title),
       ),
       isNotable && chip(session),
     );
@@ -91,16 +91,16 @@ export function followSessions(me, query, changed) {
       if (rows.length > 0 && more > 0)
         rows.push(
           h(
-            'li.soft',
-            { key: 'more' },
-            me.admin ? h('a', { href: '/admin#sessions' }, n('cluster.more', more)) : n('cluster.more', more),
+            "li.soft",
+            { key: "more" },
+            me.admin ? h("a", { href: "/admin#sessions" }, n("cluster.more", more)) : n("cluster.more", more),
           ),
         );
       return {
         own: here.filter(isOwn).length,
         list:
           rows.length > 0 &&
-          h('ul.names', { key: 'names', 'aria-label': t('cluster.names', { node: node.name }) }, rows),
+          h("ul.names", { key: "names", "aria-label": t("cluster.names", { node: node.name }) }, rows),
       };
     },
   };
