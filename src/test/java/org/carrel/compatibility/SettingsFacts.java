@@ -66,9 +66,8 @@ final class SettingsFacts {
     /// make another key unknown, so a word is ruled out only by a file in which every word is unknown.
     private Set<String> possibleKeys(String section, Set<String> candidates) throws IOException {
         Set<String> possible = new TreeSet<>(candidates);
-        for (List<String> batch : candidates.stream()
-                .gather(Gatherers.windowFixed(KEYS_PER_FILE))
-                .toList()) {
+        for (List<String> batch :
+                candidates.stream().gather(Gatherers.windowFixed(KEYS_PER_FILE)).toList()) {
             Set<String> unknown = new TreeSet<>(batch);
             boolean hasShrunk = true;
             while (hasShrunk) hasShrunk = unknown.retainAll(unknownKeys(section, unknown));

@@ -308,8 +308,7 @@ public final class JupyterDriver implements KindDriver {
         String named = app.command().isEmpty() ? "" : app.command().getFirst();
         if (named.contains("/")
                 ? !Files.isExecutable(Path.of(named))
-                : findProgram(app).isEmpty())
-            return Optional.of(describeMissing(named));
+                : findProgram(app).isEmpty()) return Optional.of(describeMissing(named));
         return AppLocation.missingDirectory(app);
     }
 

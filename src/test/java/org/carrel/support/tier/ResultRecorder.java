@@ -53,7 +53,9 @@ public final class ResultRecorder implements TestExecutionListener {
         try {
             Path file = Files.createTempFile(directory.get(), "failure-", ".txt");
             // Unlike `writeString`, `getBytes` accepts half of a surrogate pair.
-            Files.write(file, FRAMEWORK_FRAME.matcher(trace.toString()).replaceAll("").getBytes(StandardCharsets.UTF_8));
+            Files.write(
+                    file,
+                    FRAMEWORK_FRAME.matcher(trace.toString()).replaceAll("").getBytes(StandardCharsets.UTF_8));
             return file.getFileName().toString();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
