@@ -37,7 +37,9 @@ function loadAfter(ms) {
 }
 
 function update() {
-  post(`/branches/${app}/update`).then(show, (error) => toast(error.message, "bad"));
+  post(`/branches/${app}/update`)
+    .then((response) => response.json())
+    .then(show, (error) => toast(error.message, "bad"));
 }
 
 /** @param {Branch} status */

@@ -257,7 +257,7 @@ class FeaturePathsTest {
             publish(ada, guid, Map.of("manifest.json", PublishClient.manifest("python-api"), "app.py", """
                     def app(request, respond):
                         respond("200 OK", [])
-                        return [b"hello " + request["HTTP_X_CARREL_USER"].encode()]
+                        return [b"hello " + request.get("HTTP_X_CARREL_USER", "").encode()]
                     """));
             ada.permit(guid, "ben", "viewer");
             assertThat(readAs("ben", "/content/model/").body()).isEqualTo("hello ben");
