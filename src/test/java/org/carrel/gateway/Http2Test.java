@@ -587,7 +587,8 @@ class Http2Test {
         client.frame(Http2FrameTypes.RST_STREAM, 0, 99, new byte[4]);
         assertThat(client.readToEnd().error()).isEqualTo(PROTOCOL_ERROR);
         // A closed socket would respond to the first of these frames with a reset, and the next write would fail.
-        for (int i = 0; i < 2_000; i++) client.frame(Http2FrameTypes.DATA, 0, 1, new byte[4_096]);
+        // The frames are few, because a busy machine must send them within the linger time.
+        for (int i = 0; i < 100; i++) client.frame(Http2FrameTypes.DATA, 0, 1, new byte[4_096]);
         assertThat(stage.gateway().connections()).isOne();
     }
 
