@@ -22,7 +22,7 @@ FULL_TAGS='!long'
 # Most classes wait for other programs, so a tier runs more JVMs than there are cores. Only some of them take the classes
 # that start real nodes, because more nodes than that would miss their own timeouts.
 TEST_JVMS=4
-NODE_JVMS=2
+NODE_JVMS=3
 MACHINE_LOCK=${CARREL_TEST_LOCK:-/tmp/carrel-tests.lock}
 
 test_usage() {
