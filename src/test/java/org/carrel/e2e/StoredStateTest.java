@@ -106,9 +106,11 @@ class StoredStateTest {
             Files.writeString(settings, Files.readString(settings).replace(StoredState.CLUSTER_SETTINGS, ""));
         }
         carrel.startAgain();
-        assertThat(InstallationDefaults.file(carrel.state().resolve("n")))
+        // Without the cluster key, only the state directory decides.
+        Path state = carrel.state().resolve("n");
+        assertThat(InstallationDefaults.detect(state, state.resolve("no-key")).version())
                 .as("An installation keeps the defaults that it started with")
-                .hasContent(DEFAULTS.get(release.name()));
+                .isEqualTo(DEFAULTS.get(release.name()));
         try (SimpleHttp http = new SimpleHttp(carrel.portal())) {
             Check[] checks =
                     StoredState.JSON.readValue(release.file(StoredState.CHECKS).toFile(), Check[].class);
