@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
 import org.carrel.compatibility.RecordedRelease;
 import org.carrel.config.InstallationDefaults;
 import org.carrel.e2e.StoredState.Check;
@@ -36,6 +40,9 @@ class StoredStateTest {
     private static final List<String> READERS = List.of("reader", "reader-data", "reader-storage");
     /// Backups leave out the snapshots of homes.
     private static final List<String> NOT_RESTORED = List.of("an earlier version of a file");
+    /// The recording's clock is in the future, so the schedule of this report runs at the start, and replaces the
+    /// output that the recorded address shows.
+    private static final String REPLACED_OUTPUT = "the output of a run with parameters";
 
     @Test
     void the_state_directory_of_the_latest_release_still_opens() throws Exception {
@@ -116,7 +123,10 @@ class StoredStateTest {
                     StoredState.JSON.readValue(release.file(StoredState.CHECKS).toFile(), Check[].class);
             assertAll(Stream.of(checks)
                     .filter(check -> !skippedChecks.contains(check.what()))
-                    .map(check -> () -> check.await(http)));
+                    .map(check -> () -> {
+                        if (check.what().equals(REPLACED_OUTPUT)) assertEarlierOutput(carrel, check, checks);
+                        else check.await(http);
+                    }));
         }
 
         assertThat(carrel.outputText()).doesNotContain("damaged");
@@ -126,6 +136,28 @@ class StoredStateTest {
             if (app.equals(StoredState.PUBLISHED_PAGES)) carrel.start("admin", app, "default");
             if (READERS.contains(app)) assertPrintsStoredFile(carrel, app);
         }
+    }
+
+    /// Reads the file of the check from the archive of the recorded run.
+    private static void assertEarlierOutput(RunningCarrel carrel, Check file, Check[] checks) throws Exception {
+        Path content = Path.of(file.path());
+        Path run = Stream.of(checks)
+                .filter(check -> check.what().equals("a run's parameters"))
+                .map(check -> Path.of(check.path()).getFileName())
+                .findFirst()
+                .orElseThrow();
+        URLConnection download = URI.create(
+                        carrel.portal() + "/api/v1/reports/" + content.getName(1) + "/outputs/" + run)
+                .toURL()
+                .openConnection();
+        download.setRequestProperty("Authorization", "Bearer " + carrel.token("admin"));
+        StringBuilder text = new StringBuilder();
+        try (ZipInputStream zip = new ZipInputStream(download.getInputStream())) {
+            for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry())
+                if (Path.of(entry.getName()).endsWith(content.getFileName()))
+                    text.append(new String(zip.readAllBytes(), StandardCharsets.UTF_8));
+        }
+        assertThat(text).as(file.what()).contains(file.contains());
     }
 
     private static void assertPrintsStoredFile(RunningCarrel carrel, String app) throws Exception {
