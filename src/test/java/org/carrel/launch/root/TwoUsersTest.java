@@ -140,6 +140,7 @@ class TwoUsersTest {
     @Test
     void ben_cannot_read_the_log_temporary_files_or_secrets() throws Exception {
         Path box = launcher.directory(id);
+        assertOnlyAdaCanRun("ls " + box + "/tmp");
         assertOnlyAdaCanRun("cat " + box + "/tmp/work");
         assertOnlyAdaCanRun("cat " + box + "/token");
         assertOnlyAdaCanRun("ls " + directories.homes() + "/ada");
