@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.carrel.base.Loop;
+import org.carrel.base.Threads;
 import org.carrel.base.Trigger;
 import org.carrel.server.host.CarrelInstallation;
 import org.slf4j.Logger;
@@ -22,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /// a new process takes over as the first node, they keep running.
 final class DemoNodes {
     private static final Logger log = LoggerFactory.getLogger(DemoNodes.class);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(25);
-    private static final Duration SHUTDOWN_POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     /// An additional node exits after this many consecutive health checks of the first node have failed. The limit
     /// gives a slow machine enough time to restart a first node that was killed.
@@ -78,32 +79,14 @@ final class DemoNodes {
                 .toList();
     }
 
-    /// Asks the nodes to stop together with their sessions, and waits up to `SHUTDOWN_TIMEOUT`.
+    /// Stops the nodes together with their sessions.
     void stop() throws InterruptedException {
-        List<SupervisedNode> toSignal = new ArrayList<>(started);
-        toSignal.forEach(DemoNodes::restartIfKilled);
-        toSignal.forEach(SupervisedNode::releaseSupervisor);
-        long deadline = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
-        while (started.stream().anyMatch(SupervisedNode::isRunning) && System.nanoTime() < deadline) {
-            // A node that is still starting would exit without stopping its sessions.
-            toSignal.removeIf(other -> isLive(portOf(other)) && other.terminate());
-            Thread.sleep(SHUTDOWN_POLL_INTERVAL);
-        }
-        toSignal.forEach(SupervisedNode::terminate);
-        for (SupervisedNode other : started)
-            other.process()
-                    .ifPresent(process -> System.out.println("carrel: node "
-                            + other.node().name() + " has not stopped yet; its process ID is " + process.pid()));
-    }
-
-    /// The sessions of a killed node are still running, and only that node can stop them.
-    private static void restartIfKilled(SupervisedNode other) {
-        try {
-            if (other.wasKilled()) other.restart();
-        } catch (IOException failed) {
-            System.out.println("carrel: could not start node " + other.node().name() + " to stop its sessions ("
-                    + failed.getMessage() + "). Start and stop the demo again");
-        }
+        List<Thread> stops = started.stream()
+                .map(other -> Threads.start("demo-stop", () -> {
+                    other.stopWithSessions(() -> isLive(portOf(other)), START_TIMEOUT, SHUTDOWN_TIMEOUT);
+                }))
+                .toList();
+        for (Thread stop : stops) stop.join();
     }
 
     private int portOf(SupervisedNode other) {

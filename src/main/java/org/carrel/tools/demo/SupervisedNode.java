@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.carrel.base.Threads;
 import org.carrel.base.child.ChildProgram;
@@ -31,6 +32,7 @@ final class SupervisedNode {
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /// A process that was ended by a signal exits with this status plus the signal's number.
     private static final int SIGNALED = 128;
 
@@ -107,7 +109,7 @@ final class SupervisedNode {
 
     /// Returns the node's process, or empty if the node is not running.
     Optional<ProcessHandle> process() {
-        return await(latest.process(), Optional.empty()).filter(ProcessHandle::isAlive);
+        return await(latest.process(), REPORT_TIMEOUT, Optional.empty()).filter(ProcessHandle::isAlive);
     }
 
     /// Starts the node again. Does nothing if the node is running.
@@ -130,13 +132,13 @@ final class SupervisedNode {
     boolean kill() {
         Run run = latest;
         if (!process().map(ProcessHandle::destroyForcibly).orElse(false)) return false;
-        await(run.status(), KILLED);
+        await(run.status(), REPORT_TIMEOUT, KILLED);
         return true;
     }
 
-    private static <T> T await(CompletableFuture<T> report, T afterTimeout) {
+    private static <T> T await(CompletableFuture<T> report, Duration timeout, T afterTimeout) {
         return report.copy()
-                .completeOnTimeout(afterTimeout, REPORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(afterTimeout, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
@@ -144,6 +146,42 @@ final class SupervisedNode {
     /// @return false if the node is not running, or has not dropped root privileges yet
     boolean terminate() {
         return process().map(ProcessHandle::destroy).orElse(false);
+    }
+
+    /// Makes the node stop its sessions and exit. The sessions of a killed node are still running, and only that node
+    /// can stop them, so it is started once more.
+    ///
+    /// A node that is still starting gets no signal, because it would exit without stopping its sessions. If it
+    /// takes longer than `startTimeout`, it stops by itself when it finds that the first node is gone.
+    void stopWithSessions(BooleanSupplier isServing, Duration startTimeout, Duration stopTimeout)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + startTimeout.toNanos();
+        boolean mayRestart = true;
+        boolean isSignaled = false;
+        // The exit of a node that was killed a moment ago may not have been reported yet.
+        while (!isSignaled && System.nanoTime() < deadline) {
+            if (isRunning()) isSignaled = isServing.getAsBoolean() && terminate();
+            else if (mayRestart && wasKilled() && restartToStop()) mayRestart = false;
+            else break;
+            if (!isSignaled) Thread.sleep(POLL_INTERVAL);
+        }
+        releaseSupervisor();
+        if (isSignaled) await(latest.status(), stopTimeout, 0);
+        process()
+                .ifPresent(left -> System.out.println(
+                        "carrel: node " + node.name() + " has not stopped yet; its process ID is " + left.pid()));
+    }
+
+    private boolean restartToStop() {
+        System.out.println("carrel: starting node " + node.name() + " once more, so that it can stop its sessions");
+        try {
+            restart();
+            return true;
+        } catch (IOException failed) {
+            System.out.println("carrel: could not start node " + node.name() + " (" + failed.getMessage()
+                    + "). To stop its sessions, start and stop the demo again");
+            return false;
+        }
     }
 
     /// Makes the supervisor exit as soon as the node is not running. The end of this process has the same effect.

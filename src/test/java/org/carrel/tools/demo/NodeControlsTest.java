@@ -92,6 +92,30 @@ class NodeControlsTest {
         awaitPasswordLines(2);
     }
 
+    @Test
+    void a_node_whose_exit_is_reported_late_is_started_once_more_to_stop_its_sessions() throws Exception {
+        awaitPasswordLines(1);
+        ProcessHandle first = n2.process().orElseThrow();
+        n2.stopWithSessions(
+                () -> {
+                    first.destroyForcibly();
+                    return n2.process()
+                            .filter(process -> !process.equals(first))
+                            .isPresent();
+                },
+                NEVER,
+                NEVER);
+        assertThat(n2.isRunning()).isFalse();
+        assertThat(n2.wasKilled()).as("the last run ended with SIGKILL").isFalse();
+    }
+
+    @Test
+    void a_node_that_is_still_starting_gets_no_signal() throws Exception {
+        n2.stopWithSessions(() -> false, Duration.ofMillis(300), NEVER);
+        assertThat(n2.kill()).isTrue();
+        assertThat(n2.wasKilled()).isTrue();
+    }
+
     private void awaitPasswordLines(int count) throws Exception {
         Await.until(
                 "the node has printed the password",
