@@ -7,13 +7,15 @@ import com.palantir.javaformat.java.RemoveUnusedImports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Checks or applies the project's Java format.
 ///
 /// Usage: `java Format.java check|apply LIST`, where the file LIST names one source on each line. The exit status is 1
 /// if a source is left unformatted.
 final class Format {
-    private static final int MAX_COLUMNS = 120;
     private static final Formatter FORMATTER = Formatter.createFormatter(
             JavaFormatterOptions.builder().style(Style.PALANTIR).build());
 
@@ -33,8 +35,9 @@ final class Format {
             String formatted = FORMATTER.formatSource(
                     RemoveUnusedImports.removeUnusedImports(ImportOrderer.reorderImports(text, Style.PALANTIR)));
             if (text.equals(formatted)) return true;
-            if (text.lines().anyMatch(Format::isLongDocComment)) {
-                System.err.println(file + " has a /// comment beyond " + MAX_COLUMNS + " columns; wrap it by hand");
+            Optional<String> broken = findBrokenDocComment(text, formatted);
+            if (broken.isPresent()) {
+                System.err.println(file + " has a comment that is too long; wrap it by hand: " + broken.get());
                 return false;
             }
             if (apply) Files.writeString(file, formatted);
@@ -46,8 +49,12 @@ final class Format {
         }
     }
 
-    /// The formatter would move the end of such a comment to a line without slashes, which does not compile.
-    private static boolean isLongDocComment(String line) {
-        return line.length() > MAX_COLUMNS && line.stripLeading().startsWith("///");
+    /// The formatter moves the end of a long `///` comment to a line without slashes, which does not compile.
+    private static Optional<String> findBrokenDocComment(String text, String formatted) {
+        Set<String> kept = formatted.lines().map(String::strip).collect(Collectors.toSet());
+        return text.lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("/// ") && !kept.contains(line))
+                .findFirst();
     }
 }
