@@ -143,6 +143,7 @@ class FeaturePathsTest {
         page.locator(".signin-link").press("Enter");
         page.locator("#send").waitFor();
         enter(page, "#user", "zoe");
+        page.waitForURL(carrel.portal() + "/forgot-password?sent");
         page.navigate(ForgottenPasswordTest.linkIn(node.mail().awaitText("zoe@home.example", "/reset-password")));
         enter(page, "#password", "a desk by the window");
         assertThat(page.locator("#email .primary")).isVisible();
