@@ -87,16 +87,20 @@ public final class TestWorker {
 
     private List<String> classesFor(Lane lane) throws IOException, TestSelection.NoMatchException {
         List<String> withNodes = new ArrayList<>();
+        List<String> withBrowser = new ArrayList<>();
         List<String> others = new ArrayList<>();
-        for (String name : selection.classesIn(TEST_CLASSES)) (startsNodes(name) ? withNodes : others).add(name);
+        for (String name : selection.classesIn(TEST_CLASSES)) {
+            Path file = TEST_CLASSES.resolve(name.replace('.', '/') + ".class");
+            String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+            // The fixtures that start real nodes are in the package `e2e`.
+            if (content.contains("org/carrel/e2e/")) withNodes.add(name);
+            else if (content.contains("com/microsoft/playwright/")) withBrowser.add(name);
+            else others.add(name);
+        }
+        // A long class at the end of a run would leave a core idle.
+        others.addAll(0, withBrowser);
         if (lane == Lane.NODES) others.addAll(0, withNodes);
         return others;
-    }
-
-    /// The fixtures that start real nodes are in the package `e2e`.
-    private static boolean startsNodes(String name) throws IOException {
-        Path file = TEST_CLASSES.resolve(name.replace('.', '/') + ".class");
-        return Files.readString(file, StandardCharsets.ISO_8859_1).contains("org/carrel/e2e/");
     }
 
     private void runClass(String name) throws IOException {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.carrel.domain.content.ContentSimulation;
+import org.carrel.support.tier.DeterministicSearch;
 import org.carrel.tools.simulator.state.StateSimulatorTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class PlantedBugsTest {
         assertThat(bugs).hasSizeGreaterThanOrEqualTo(MIN_BUGS);
         // The tests of the simulators run the same seeds, which shows that these seeds pass without the bug.
         assertThat(bugs).allMatch(bug -> bug.seed() <= SimulatorTest.SEEDS);
-        assertFound(bugs, scratch);
+        assertFoundIfChanged("planted-bugs", bugs, scratch);
     }
 
     @Test
@@ -39,7 +40,7 @@ class PlantedBugsTest {
     void every_planted_bug_in_shared_state_and_homes_is_found(@TempDir Path scratch) throws Exception {
         List<PlantedBug> bugs = bugs(PATCHES.resolve("state"));
         assertThat(bugs).hasSizeGreaterThanOrEqualTo(7).allMatch(bug -> bug.seed() <= StateSimulatorTest.SEEDS);
-        assertFound(bugs, scratch);
+        assertFoundIfChanged("planted-state-bugs", bugs, scratch);
     }
 
     @Test
@@ -47,7 +48,14 @@ class PlantedBugsTest {
     void every_planted_bug_in_shared_content_is_found(@TempDir Path scratch) throws Exception {
         List<PlantedBug> bugs = bugs(PATCHES.resolve("content"));
         assertThat(bugs).hasSizeGreaterThanOrEqualTo(5).allMatch(bug -> bug.seed() <= ContentSimulation.SEEDS);
-        assertFound(bugs, scratch);
+        assertFoundIfChanged("planted-content-bugs", bugs, scratch);
+    }
+
+    private static void assertFoundIfChanged(String name, List<PlantedBug> bugs, Path scratch) throws Exception {
+        List<String> patches = bugs.stream().map(PlantedBug::patch).sorted().toList();
+        DeterministicSearch.named(
+                        name, patches, bugs.stream().map(PlantedBug::simulator).toArray(Class<?>[]::new))
+                .runIfChanged(() -> assertFound(bugs, scratch));
     }
 
     private static void assertFound(List<PlantedBug> bugs, Path scratch) {

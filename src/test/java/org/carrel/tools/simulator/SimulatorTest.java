@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.simulation.SimulationFinding;
 import org.carrel.base.simulation.SimulationProvider;
+import org.carrel.feature.fronts.simulator.FrontScenario;
 import org.carrel.main.Features;
+import org.carrel.support.tier.DeterministicSearch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +27,11 @@ public class SimulatorTest {
     private final Simulator simulator = new Simulator(Features.ALL.implementing(SimulationProvider.class));
 
     @Test
-    void the_invariants_hold_in_two_thousand_simulated_clusters() {
-        assertThat(simulator.run(FIRST, SEEDS, HOURS, System.out).found()).isEmpty();
+    void the_invariants_hold_in_two_thousand_simulated_clusters() throws Exception {
+        DeterministicSearch.named("clusters", SEEDS, Simulator.class, FrontScenario.class)
+                .runIfChanged(() -> assertThat(
+                                simulator.run(FIRST, SEEDS, HOURS, System.out).found())
+                        .isEmpty());
     }
 
     /// Runs seeds outside the default range that once found bugs.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.simulation.SimulationFinding;
 import org.carrel.base.simulation.SimulationReport;
+import org.carrel.support.tier.DeterministicSearch;
 import org.carrel.tools.simulator.SimulatorTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,8 +19,10 @@ class PoolSimulatorTest {
     private static final int SEEDS = Integer.getInteger("carrel.sim.pools", SimulatorTest.SEEDS);
 
     @Test
-    void the_invariants_hold_in_two_thousand_simulated_pools() {
-        assertThat(PoolSimulator.run(FIRST, SEEDS, System.out)).isEmpty();
+    void the_invariants_hold_in_two_thousand_simulated_pools() throws Exception {
+        DeterministicSearch.named("pools", SEEDS, PoolSimulator.class)
+                .runIfChanged(() ->
+                        assertThat(PoolSimulator.run(FIRST, SEEDS, System.out)).isEmpty());
     }
 
     /// The legacy service tagged a machine with the user's name and read the tag back to confirm the claim. Tags
