@@ -3,7 +3,6 @@ package org.carrel.e2e;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Playwright;
-import java.util.function.Function;
 import org.carrel.support.Chromium;
 
 /// Runs the Carrel demo together with a browser.
@@ -13,12 +12,8 @@ final class DemoInBrowser implements AutoCloseable {
     private final Browser browser;
 
     DemoInBrowser() throws Exception {
-        this(Chromium::launch);
-    }
-
-    DemoInBrowser(Function<Playwright, Browser> launcher) throws Exception {
         playwright = Chromium.playwright();
-        browser = launcher.apply(playwright);
+        browser = Chromium.launchShell(playwright);
         carrel = RunningCarrel.demo();
     }
 

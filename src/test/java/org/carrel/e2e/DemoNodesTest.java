@@ -30,9 +30,13 @@ class DemoNodesTest {
     private static final Pattern OTHER_NODE_LINE = Pattern.compile("n[23] at http://localhost:(\\d+)/, process (\\d+)");
 
     @Test
-    void a_session_on_another_node_is_reachable_through_the_first_and_all_nodes_stop_with_the_demo() throws Exception {
+    @Needs(Thing.RSERVE)
+    void sessions_and_rserve_on_other_nodes_are_reachable_and_all_nodes_stop_with_the_demo() throws Exception {
+        int port = findFreePortRange();
+        int front = port + 3;
         List<ProcessHandle> others;
-        try (RunningCarrel carrel = RunningCarrel.quietDemoAt(findFreePortRange(), "--nodes", "3")) {
+        try (RunningCarrel carrel =
+                RunningCarrel.quietDemoAt(port, "--nodes", "3", "--rserve-port", Integer.toString(front))) {
             RunningCarrel.await(
                     "the demo says where its nodes are",
                     () -> OTHER_NODE_LINE.matcher(carrel.outputText()).results().count() == 2);
@@ -40,40 +44,45 @@ class DemoNodesTest {
             others = matcher.results()
                     .map(one -> ProcessHandle.of(Long.parseLong(one.group(2))).orElseThrow())
                     .toList();
-            int second = carrel.port + 1;
-            RunningCarrel.await("the second node serves", () -> isLive(second));
-            String token = carrel.tokenAt(second, "ada");
-            String response = RawHttp.send(
-                            second,
-                            "localhost:" + second,
-                            "POST",
-                            "/api/v1/sessions",
-                            "{\"app\":\"hello\",\"node\":\"n2\"}",
-                            "Authorization: Bearer " + token,
-                            "Content-Type: application/json")
-                    .body();
-            assertThat(response).as("the answer to a start").contains("\"id\"");
-            String id = carrel.json(response).get("id").asText();
-            RunningCarrel.await("the first node knows of it", () -> {
-                try {
-                    return carrel.send("ada", "GET", "/api/v1/sessions/" + id, "")
-                                    .statusCode()
-                            == 200;
-                } catch (Exception broken) {
-                    throw new IllegalStateException(broken);
-                }
-            });
-            JsonNode session = carrel.awaitState("ada", id, "ready");
-            assertThat(session.get("node").asText()).isEqualTo("n2");
-            assertThat(carrel.raw("ada", id, "GET", "/who", "")).contains("ada");
-            assertThat(Files.readAllLines(carrel.state().resolve("demo/n1/uids")))
-                    .as("one uid for a user on all nodes")
-                    .filteredOn(line -> line.startsWith("ada "))
-                    .hasSize(1);
-            assertThat(carrel.state().resolve("demo/n2/uids")).doesNotExist();
+            assertSessionOnSecondNodeIsReachableThroughFirst(carrel);
+            // The logs are checked first, because a connection that arrives before Rserve is ready may log a warning.
             assertQuiet(carrel);
+            assertClientsReachRserveOnEveryNode(carrel, front);
         }
         assertThat(others).noneMatch(ProcessHandle::isAlive);
+        assertThat(isFree(front)).isTrue();
+    }
+
+    private static void assertSessionOnSecondNodeIsReachableThroughFirst(RunningCarrel carrel) throws Exception {
+        int second = carrel.port + 1;
+        RunningCarrel.await("the second node serves", () -> isLive(second));
+        String token = carrel.tokenAt(second, "ada");
+        String response = RawHttp.send(
+                        second,
+                        "localhost:" + second,
+                        "POST",
+                        "/api/v1/sessions",
+                        "{\"app\":\"hello\",\"node\":\"n2\"}",
+                        "Authorization: Bearer " + token,
+                        "Content-Type: application/json")
+                .body();
+        assertThat(response).as("the answer to a start").contains("\"id\"");
+        String id = carrel.json(response).get("id").asText();
+        RunningCarrel.await("the first node knows of it", () -> {
+            try {
+                return carrel.send("ada", "GET", "/api/v1/sessions/" + id, "").statusCode() == 200;
+            } catch (Exception broken) {
+                throw new IllegalStateException(broken);
+            }
+        });
+        JsonNode session = carrel.awaitState("ada", id, "ready");
+        assertThat(session.get("node").asText()).isEqualTo("n2");
+        assertThat(carrel.raw("ada", id, "GET", "/who", "")).contains("ada");
+        assertThat(Files.readAllLines(carrel.state().resolve("demo/n1/uids")))
+                .as("one uid for a user on all nodes")
+                .filteredOn(line -> line.startsWith("ada "))
+                .hasSize(1);
+        assertThat(carrel.state().resolve("demo/n2/uids")).doesNotExist();
     }
 
     /// Asserts that the demo's output is short. The limit is 25 lines, of which the `carrel` script may add two.
@@ -126,29 +135,21 @@ class DemoNodesTest {
                 .toList();
     }
 
-    @Test
-    @Needs(Thing.RSERVE)
-    void clients_reach_rserve_on_every_node_through_the_port_that_the_demo_prints() throws Exception {
-        int port = findFreePortRange();
-        int front = port + 3;
-        try (RunningCarrel carrel =
-                RunningCarrel.demoAt(port, "--nodes", "3", "--rserve-port", Integer.toString(front))) {
-            RunningCarrel.await("it says where", () -> carrel.outputText().contains("localhost:" + front));
-            Set<Double> parents = new HashSet<>();
-            RunningCarrel.await("three Rserves answer", () -> {
-                // Keep all three connections open, so that each goes to the replica with the fewest connections.
-                try (RawRserveClient one = connect(front);
-                        RawRserveClient two = connect(front);
-                        RawRserveClient three = connect(front)) {
-                    for (RawRserveClient each : List.of(one, two, three))
-                        parents.add(each.evalNumber(RserveTest.PARENT_PID_CODE));
-                    return parents.size() == 3;
-                } catch (IOException notYet) {
-                    return false;
-                }
-            });
-        }
-        assertThat(isFree(front)).isTrue();
+    private static void assertClientsReachRserveOnEveryNode(RunningCarrel carrel, int front) throws Exception {
+        RunningCarrel.await("it says where", () -> carrel.outputText().contains("localhost:" + front));
+        Set<Double> parents = new HashSet<>();
+        RunningCarrel.await("three Rserves answer", () -> {
+            // Keep all three connections open, so that each goes to the replica with the fewest connections.
+            try (RawRserveClient one = connect(front);
+                    RawRserveClient two = connect(front);
+                    RawRserveClient three = connect(front)) {
+                for (RawRserveClient each : List.of(one, two, three))
+                    parents.add(each.evalNumber(RserveTest.PARENT_PID_CODE));
+                return parents.size() == 3;
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
     }
 
     private static RawRserveClient connect(int front) throws IOException {

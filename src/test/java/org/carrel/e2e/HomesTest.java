@@ -15,30 +15,41 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.peer.membership.MemberProcesses;
 import org.carrel.support.Needs;
 import org.carrel.support.ProgramJar;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests home directories with two Carrel processes started as root. Each node has its own home storage, and each user
-/// has a separate UID.
+/// has a separate UID. The tests share the nodes, so each test uses the home of a different user. The test that removes
+/// a disk runs last.
 @Tag("slow")
 @Needs(Needs.Thing.ROOT)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HomesTest {
     private static final String NET = MemberProcesses.loopbackPrefix();
 
     private final List<RunningCarrel> running = new ArrayList<>();
     private Path key;
     private Path hello;
+    private RunningCarrel first;
+    private RunningCarrel second;
 
-    @BeforeEach
-    void makeKey() throws IOException {
+    @BeforeAll
+    void open() throws Exception {
         Path above = Files.createTempDirectory("ck");
         // Sessions run under their own UIDs and must be able to read the JAR.
         Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -48,9 +59,23 @@ class HomesTest {
                 Files.createDirectory(above.resolve("survey")), PosixFilePermissions.fromString("rwxr-xr-x"));
         key = above.resolve("key");
         ClusterKey.create(key, new ClusterName("lab"), Instant.now());
+        first = start(1);
+        second = start(2);
     }
 
-    @AfterEach
+    @BeforeEach
+    void awaitIdleCluster() throws Exception {
+        RunningCarrel.await("n1 sees n2", () -> first.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
+        RunningCarrel.await("n2 sees n1", () -> second.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
+        for (JsonNode session : first.get("admin", "/api/v1/sessions?all=true").path("items")) {
+            if (session.path("state").asText().equals("ended")) continue;
+            String id = session.get("id").asText();
+            first.send("admin", "DELETE", "/api/v1/sessions/" + id, "");
+            first.awaitState("admin", id, "ended");
+        }
+    }
+
+    @AfterAll
     void close() throws Exception {
         for (RunningCarrel carrel : running) carrel.close();
         try (Stream<Path> all = Files.walk(key.getParent())) {
@@ -59,68 +84,20 @@ class HomesTest {
     }
 
     @Test
-    void a_users_files_are_on_one_machine_and_are_moved_as_a_whole() throws Exception {
-        RunningCarrel first = start(1);
-        RunningCarrel second = start(2);
-        RunningCarrel.await("n1 sees n2", () -> first.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
-        RunningCarrel.await("n2 sees n1", () -> second.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
-
-        JsonNode started = first.start("ada", "desk", "one");
-        String home = started.get("node").asText();
-        String other = home.equals("n1") ? "n2" : "n1";
-        RunningCarrel there = home.equals("n1") ? first : second;
-        RunningCarrel elsewhere = there == first ? second : first;
-        await(
-                "the other node knows the home",
-                () -> home(elsewhere).path("node").asText().equals(home));
-        JsonNode two = elsewhere.start("ada", "desk", "two");
-        assertThat(two.get("node").asText()).isEqualTo(home);
-        awaitLogLine(there, started, "1 beginnings here");
-        awaitLogLine(there, two, "2 beginnings here");
-
-        String move = "/api/v1/homes/ada/move";
-        String to = "{\"to\":\"" + other + "\"}";
-        assertThat(first.send("ada", "POST", move, to).statusCode()).isEqualTo(403);
-        HttpResponse<String> inUse = first.send("admin", "POST", move, to);
-        assertThat(inUse.statusCode()).as(inUse.body()).isEqualTo(409);
-        for (JsonNode session : List.of(started, two)) {
-            String path = "/api/v1/sessions/" + session.get("id").asText();
-            there.send("ada", "DELETE", path, "");
-            there.awaitState("ada", session.get("id").asText(), "ended");
-        }
-        await("a move begins", () -> first.send("admin", "POST", move, to).statusCode() == 202);
-        await(
-                "it is over",
-                () -> first.get("admin", "/api/v1/homes/ada")
-                        .path("moveState")
-                        .asText()
-                        .equals("done"));
-        await("the old home knows", () -> home(there).path("node").asText().equals(other));
-
-        // Use the gateway of the former home node, which has learned about the move.
-        JsonNode three = there.start("ada", "desk", "three");
-        assertThat(three.get("node").asText()).isEqualTo(other);
-        awaitLogLine(elsewhere, three, "3 beginnings here");
-    }
-
-    @Test
+    @Order(1)
     @Needs(Needs.Thing.RSYNC)
     void a_user_whose_home_node_dies_continues_from_a_replica() throws Exception {
-        RunningCarrel first = start(1);
-        RunningCarrel second = start(2);
-        RunningCarrel.await("n1 sees n2", () -> first.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
-        RunningCarrel.await("n2 sees n1", () -> second.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
         JsonNode one = first.start("ada", "desk", "one");
         String old = one.get("node").asText();
         RunningCarrel dead = old.equals("n1") ? first : second;
         RunningCarrel alive = dead == first ? second : first;
-        awaitLogLine(dead, one, "1 beginnings here");
+        awaitLogLine(dead, "ada", one, "1 beginnings here");
         useStorage(old, alive);
         // Wait for two replications, because the second one started after the session wrote its file. A node that
         // responds slowly reports no replicas.
         Set<String> copied = new HashSet<>();
         await("there is a copy, and then another", () -> {
-            JsonNode replicas = home(alive).path("replicas");
+            JsonNode replicas = home(alive, "ada").path("replicas");
             if (replicas.size() == 1) copied.add(replicas.get(0).get("at").asText());
             return copied.size() > 1;
         });
@@ -131,21 +108,21 @@ class HomesTest {
 
         dead.kill9();
         Files.writeString(dead.state().resolve("n/homes/ada/late"), "written after the last copy");
-        await("it is silent", () -> home(alive).has("silentSince"));
+        await("it is silent", () -> home(alive, "ada").has("silentSince"));
         assertThat(alive.send("ben", "POST", restore, "{}").statusCode()).isEqualTo(404);
         HttpResponse<String> restored = alive.send("ada", "POST", restore, "{}");
         assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
-        awaitLogLine(alive, alive.start("ada", "desk", "two"), "2 beginnings here");
+        awaitLogLine(alive, "ada", alive.start("ada", "desk", "two"), "2 beginnings here");
 
         assertThat(alive.send("admin", "POST", "/api/v1/homes/_data.survey/restore", "{}")
                         .statusCode())
                 .isEqualTo(200);
-        awaitLogLine(alive, alive.start("ada", "survey", "three"), "3 responses");
+        awaitLogLine(alive, "ada", alive.start("ada", "survey", "three"), "3 responses");
 
         dead.startAgain();
         await(
                 "it knows where the home is",
-                () -> !home(dead).path("node").asText().equals(old));
+                () -> !home(dead, "ada").path("node").asText().equals(old));
         Path home = alive.state().resolve("n/homes/ada");
         assertThat(folders(home)).as("a session works with the old files").isEmpty();
         dead.send("ada", "DELETE", "/api/v1/sessions/" + one.get("id").asText(), "");
@@ -155,19 +132,60 @@ class HomesTest {
     }
 
     @Test
+    @Order(2)
+    void a_users_files_are_on_one_machine_and_are_moved_as_a_whole() throws Exception {
+        JsonNode started = first.start("ben", "desk", "one");
+        String home = started.get("node").asText();
+        String other = home.equals("n1") ? "n2" : "n1";
+        RunningCarrel there = home.equals("n1") ? first : second;
+        RunningCarrel elsewhere = there == first ? second : first;
+        await(
+                "the other node knows the home",
+                () -> home(elsewhere, "ben").path("node").asText().equals(home));
+        JsonNode two = elsewhere.start("ben", "desk", "two");
+        assertThat(two.get("node").asText()).isEqualTo(home);
+        awaitLogLine(there, "ben", started, "1 beginnings here");
+        awaitLogLine(there, "ben", two, "2 beginnings here");
+
+        String move = "/api/v1/homes/ben/move";
+        String to = "{\"to\":\"" + other + "\"}";
+        assertThat(first.send("ben", "POST", move, to).statusCode()).isEqualTo(403);
+        HttpResponse<String> inUse = first.send("admin", "POST", move, to);
+        assertThat(inUse.statusCode()).as(inUse.body()).isEqualTo(409);
+        for (JsonNode session : List.of(started, two)) {
+            String path = "/api/v1/sessions/" + session.get("id").asText();
+            there.send("ben", "DELETE", path, "");
+            there.awaitState("ben", session.get("id").asText(), "ended");
+        }
+        await("a move begins", () -> first.send("admin", "POST", move, to).statusCode() == 202);
+        await(
+                "it is over",
+                () -> first.get("admin", "/api/v1/homes/ben")
+                        .path("moveState")
+                        .asText()
+                        .equals("done"));
+        await(
+                "the old home knows",
+                () -> home(there, "ben").path("node").asText().equals(other));
+
+        // Use the gateway of the former home node, which has learned about the move.
+        JsonNode three = there.start("ben", "desk", "three");
+        assertThat(three.get("node").asText()).isEqualTo(other);
+        awaitLogLine(elsewhere, "ben", three, "3 beginnings here");
+    }
+
+    @Test
+    @Order(3)
     @Needs(Needs.Thing.RSYNC)
     void a_home_that_is_missing_after_a_restart_is_recovered_before_the_next_session() throws Exception {
-        RunningCarrel first = start(1);
-        RunningCarrel second = start(2);
-        RunningCarrel.await("n1 sees n2", () -> first.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
-        RunningCarrel.await("n2 sees n1", () -> second.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
-        JsonNode one = first.start("ada", "desk", "one");
+        JsonNode one = first.start("admin", "desk", "one");
         RunningCarrel repaired = one.get("node").asText().equals("n1") ? first : second;
         RunningCarrel holder = repaired == first ? second : first;
-        awaitLogLine(repaired, one, "1 beginnings here");
-        repaired.send("ada", "DELETE", "/api/v1/sessions/" + one.get("id").asText(), "");
-        repaired.awaitState("ada", one.get("id").asText(), "ended");
-        await("the file is replicated", () -> Files.exists(holder.state().resolve("n/homes/.replica.ada/files/here")));
+        awaitLogLine(repaired, "admin", one, "1 beginnings here");
+        repaired.send("admin", "DELETE", "/api/v1/sessions/" + one.get("id").asText(), "");
+        repaired.awaitState("admin", one.get("id").asText(), "ended");
+        Path replica = holder.state().resolve("n/homes/.replica.admin/files/here");
+        await("the file is replicated", () -> Files.exists(replica));
 
         repaired.kill9();
         Files.move(repaired.state().resolve("n/homes"), repaired.state().resolve("the broken disk"));
@@ -176,14 +194,19 @@ class HomesTest {
         String session = "{\"app\":\"desk\",\"name\":\"two\"}";
         await(
                 "a session starts",
-                () -> repaired.send("ada", "POST", "/api/v1/sessions", session).statusCode() == 201);
-        Path here = holder.state().resolve("n/homes/ada/here");
+                () -> repaired.send("admin", "POST", "/api/v1/sessions", session)
+                                .statusCode()
+                        == 201);
+        Path here = holder.state().resolve("n/homes/admin/here");
         await(
                 "the session sees the old file",
                 () -> Files.exists(here) && Files.readString(here).equals("x\nx\n"));
+        // The homes from the other tests may be recovered too, so the alert must name this user.
+        Pattern alert = Pattern.compile("files of [^\"]*admin[^\"]* were recovered from the replica");
         await(
                 "the other node tells administrators",
-                () -> holder.get("admin", "/api/v1/troubles").toString().contains("recovered from the replica"));
+                () -> alert.matcher(holder.get("admin", "/api/v1/troubles").toString())
+                        .find());
     }
 
     /// Makes two users write to an app's storage on `node`, and waits until the other node has a replica.
@@ -212,13 +235,14 @@ class HomesTest {
         }
     }
 
-    private static JsonNode home(RunningCarrel carrel) throws Exception {
-        return carrel.get("ada", "/api/v1/homes/ada");
+    private static JsonNode home(RunningCarrel carrel, String user) throws Exception {
+        return carrel.get(user, "/api/v1/homes/" + user);
     }
 
-    private static void awaitLogLine(RunningCarrel carrel, JsonNode session, String line) throws Exception {
+    private static void awaitLogLine(RunningCarrel carrel, String user, JsonNode session, String line)
+            throws Exception {
         String log = "/api/v1/sessions/" + session.get("id").asText() + "/logs";
-        await(line, () -> carrel.send("ada", "GET", log, "").body().contains(line));
+        await(line, () -> carrel.send(user, "GET", log, "").body().contains(line));
     }
 
     private interface Condition {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterAll;
@@ -49,7 +48,7 @@ class LinkTest {
 
     @BeforeAll
     void open() throws Exception {
-        demo = new DemoInBrowser(Chromium::launchShell);
+        demo = new DemoInBrowser();
         carrel = demo.carrel;
         TestApp.install(carrel, "link/desk");
     }

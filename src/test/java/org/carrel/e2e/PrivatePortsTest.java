@@ -91,6 +91,20 @@ class PrivatePortsTest {
             carrel.send(
                     "admin", "DELETE", "/api/v1/sessions/" + session.getParent().getFileName(), "");
         awaitRules(false);
+        verifySystemAccountOnSecondNode(carrel);
+    }
+
+    private void verifySystemAccountOnSecondNode(RunningCarrel first) throws Exception {
+        RunningCarrel second = prepare();
+        opened.addFirst(MachineAccount.open("carrel-t-ports", RunningCarrel.PASSWORD, second.state()));
+        configure(second, "sessions: {accounts: {ben: carrel-t-ports}}\n");
+        second.startAgain();
+        Path ada = start(first, "ada", "three");
+        Path ben = start(second, "ben", "one");
+
+        assertThat(read(ben, listen(ada))).isEqualTo("refused");
+        assertThat(read(ada, listen(ben))).isEqualTo("refused");
+        assertThat(read(ben, listen(ben))).isEqualTo("note");
     }
 
     private void verifyUdp(Path ada, Path ben, Path outside) throws Exception {
@@ -146,22 +160,6 @@ class PrivatePortsTest {
         carrel.startAgain();
         awaitRules(false);
         assertThat(read(ben, port)).isEqualTo("note");
-    }
-
-    @Test
-    void a_system_account_on_a_second_node_of_the_machine_is_kept_apart() throws Exception {
-        RunningCarrel first = prepare();
-        RunningCarrel second = prepare();
-        opened.addFirst(MachineAccount.open("carrel-t-ports", RunningCarrel.PASSWORD, second.state()));
-        configure(second, "sessions: {accounts: {ben: carrel-t-ports}}\n");
-        first.startAgain();
-        second.startAgain();
-        Path ada = start(first, "ada", "one");
-        Path ben = start(second, "ben", "one");
-
-        assertThat(read(ben, listen(ada))).isEqualTo("refused");
-        assertThat(read(ada, listen(ben))).isEqualTo("refused");
-        assertThat(read(ben, listen(ben))).isEqualTo("note");
     }
 
     @Test
@@ -249,7 +247,7 @@ class PrivatePortsTest {
     private String check(RunningCarrel carrel) throws Exception {
         List<String> arguments =
                 List.of("check", carrel.state().resolve("carrel.yaml").toString());
-        return run(Stream.of(carrel.commandPrefix, ProgramJar.command(), arguments)
+        return run(Stream.of(carrel.commandPrefix, ProgramJar.cachedCommand(), arguments)
                 .flatMap(List::stream)
                 .toArray(String[]::new));
     }

@@ -31,12 +31,15 @@ import org.carrel.support.RStudioPage;
 import org.carrel.support.RStudioServerDouble;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests a three-node cluster in which each node has its own `RStudioServerDouble` and uses system accounts. The app
+/// Tests a two-node cluster in which each node has its own `RStudioServerDouble` and uses system accounts. The app
 /// "rstudio" has shared home directories. The app "desk" has separate homes on each node, which are simulated with
 /// separate accounts because all nodes run on one machine.
 @Tag("browser")
@@ -44,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
 @Needs({Thing.ROOT, Thing.PERL, Thing.CHROMIUM})
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RStudioTest {
     /// A loopback subnet reserved for this test. Other tests may run concurrently, and cluster membership listens
     /// on its own port.
@@ -56,7 +60,7 @@ class RStudioTest {
     private final List<RunningCarrel> nodes = new ArrayList<>();
     private final List<RStudioServerDouble> servers = new ArrayList<>();
     private Path directory;
-    /// The session of ada on n1, accessed through the gateway of n3.
+    /// The session of ada on n1, accessed through the gateway of n2.
     private RStudioSessionClient first;
 
     private CompletableFuture<Integer> poll;
@@ -70,23 +74,21 @@ class RStudioTest {
         ClusterKey.create(directory.resolve("cluster"), new ClusterName("lab"), Instant.now());
         for (String account : accounts()) RStudioServerDouble.makeAccount(account, directory);
         List<Integer> peerPorts = new ArrayList<>();
-        for (int i = 1; i <= 3; i++) peerPorts.add(FreePort.next());
-        for (int i = 1; i <= 3; i++) {
+        for (int i = 1; i <= 2; i++) peerPorts.add(FreePort.next());
+        for (int i = 1; i <= 2; i++) {
             servers.add(RStudioServerDouble.open(directory.resolve("r" + i), directory.resolve("key")));
             nodes.add(RunningCarrel.prepared(settings(i, peerPorts)));
         }
         // Copy the users file so that a sign-in is valid on all nodes, because the cookie is bound to the password
         // hash.
-        for (RunningCarrel node : nodes.subList(1, 3)) {
-            Files.writeString(
-                    node.state().resolve("users"),
-                    Files.readString(nodes.getFirst().state().resolve("users")));
-        }
+        Files.writeString(
+                nodes.getLast().state().resolve("users"),
+                Files.readString(nodes.getFirst().state().resolve("users")));
         for (RunningCarrel node : nodes) node.startAgain();
-        Map<String, String> all = Map.of("n1", "up", "n2", "up", "n3", "up");
+        Map<String, String> all = Map.of("n1", "up", "n2", "up");
         for (RunningCarrel node : nodes)
             RunningCarrel.await("all see all", () -> node.nodeStates().equals(all));
-        RunningCarrel gateway = nodes.get(2);
+        RunningCarrel gateway = nodes.getLast();
         Path settings = directory.resolve("carrel-t-ada1/.config/rstudio");
         RStudioServerDouble.makeDirectories("carrel-t-ada1", settings.getParent(), settings);
         Files.writeString(settings.resolve("rstudio-prefs.json"), "{\"show_memory_usage\": false}\n");
@@ -120,14 +122,14 @@ class RStudioTest {
     }
 
     private static List<String> accounts() {
-        return Stream.concat(SHARED.stream(), Stream.of("1", "2", "3").flatMap(n -> Stream.of("ada" + n, "ben" + n)))
+        return Stream.concat(SHARED.stream(), Stream.of("1", "2").flatMap(n -> Stream.of("ada" + n, "ben" + n)))
                 .map(name -> "carrel-t-" + name)
                 .toList();
     }
 
     private String settings(int n, List<Integer> peerPorts) throws Exception {
         List<String> peers = new ArrayList<>();
-        for (int other = 1; other <= 3; other++)
+        for (int other = 1; other <= 2; other++)
             if (other != n) peers.add("\"" + NETWORK + other + ":" + peerPorts.get(other - 1) + "\"");
         String server = "kind: rstudio, rserver: %s, secure-cookie-key: %s, memory: 100M"
                 .formatted(servers.get(n - 1).socket(), directory.resolve("key"));
@@ -189,8 +191,11 @@ class RStudioTest {
     @Test
     void credentials_sent_by_the_browser_never_reach_rstudio() throws Exception {
         RStudioServerDouble.assumeDouble();
-        RStudioSessionClient ada =
-                RStudioSessionClient.of(nodes.get(2), "ada", nodes.getFirst().start("ada", "rstudio", "default"));
+        JsonNode session = nodes.getFirst().start("ada", "rstudio", "default");
+        int node = Integer.parseInt(session.get("node").asText().substring(1));
+        RunningCarrel otherNode = node == 1 ? nodes.getLast() : nodes.getFirst();
+        RStudioSessionClient ada = RStudioSessionClient.of(otherNode, "ada", session);
+        otherNode.awaitState("ada", ada.session(), "ready");
         Instant later = Instant.now().plusSeconds(3600);
         String ben = RStudioServerDouble.cookie(RStudioServerDouble.KEY, "carrel-t-ben", later);
         List<String> forged = List.of(
@@ -223,7 +228,6 @@ class RStudioTest {
             assertThat(seen.get("x-rstudio-root-path").asText()).isEqualTo("/");
         }
         ada.page().initialize();
-        int node = Integer.parseInt(ada.sessionInfo().get("node").asText().substring(1));
         servers.get(node - 1).halfAMinuteLater("carrel-t-ada");
         RawHttp used = ada.send("POST", "/rpc/console_input", ada.page().body("console_input", "1", "", 0));
         assertThat(used.head())
@@ -235,14 +239,14 @@ class RStudioTest {
 
     @Test
     void a_second_named_session_runs_on_another_node_and_long_polls_are_not_cut_short() throws Exception {
-        RunningCarrel gateway = nodes.get(2);
+        RunningCarrel gateway = nodes.getFirst();
         RStudioSessionClient second =
                 RStudioSessionClient.of(gateway, "ada", gateway.startAt("n2", "ada", "desk", "big"));
         second.page().initialize();
         assertThat(second.page().value("getwd()")).endsWith("/carrel-t-ada2");
         assertThat(RStudioServerDouble.sessions("carrel-t-ada1")).hasSize(1);
-        var third = gateway.send(
-                "ada", "POST", "/api/v1/sessions", "{\"app\":\"desk\",\"name\":\"third\",\"node\":\"n1\"}");
+        var third = first.gateway()
+                .send("ada", "POST", "/api/v1/sessions", "{\"app\":\"desk\",\"name\":\"third\",\"node\":\"n1\"}");
         assertThat(third.statusCode() / 100).as(third.body()).isEqualTo(4);
         assertThat(third.body()).contains("you already have a session of");
         assertThat(poll.get()).as("events").isZero();
@@ -342,7 +346,9 @@ class RStudioTest {
         client.stop();
     }
 
+    /// Runs last, because draining n1 would also suspend the session with the long poll.
     @Test
+    @Order(Integer.MAX_VALUE)
     void draining_a_node_suspends_the_session_and_the_next_visit_resumes_it_elsewhere() throws Exception {
         RunningCarrel gateway = nodes.getFirst();
         RStudioSessionClient before =

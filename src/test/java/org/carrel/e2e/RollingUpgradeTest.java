@@ -51,6 +51,7 @@ class RollingUpgradeTest {
             for (RunningCarrel node : cluster.nodes()) {
                 for (ContinuousClient use : uses) use.awaitProgress();
                 node.upgrade();
+                if (node == cluster.nodes().getFirst()) assertHistoryIsComplete(node);
                 for (ContinuousClient use : uses) use.awaitProgress();
                 cluster.awaitUp();
             }
@@ -85,14 +86,15 @@ class RollingUpgradeTest {
                 .isIn("draining", "ended");
 
         cluster.awaitUp();
-        gateway.upgrade();
-        assertThat(gateway.get("ben", "/api/v1/history").get("silent")).isEmpty();
-
-        cluster.awaitUp();
         gateway.send("admin", "POST", "/api/v1/nodes/" + name + "/drain", "");
         assertThat(gateway.nodeStates()).containsEntry(name, "draining");
         gateway.send("admin", "POST", "/api/v1/nodes/" + name + "/undrain", "");
         gateway.startAt(name, "ben", "hello", "undrained");
+    }
+
+    /// A request that comes immediately after an upgrade must get a response from every node.
+    private static void assertHistoryIsComplete(RunningCarrel gateway) throws Exception {
+        assertThat(gateway.get("ada", "/api/v1/history").get("silent")).isEmpty();
     }
 
     private String started(int node, String name) throws Exception {

@@ -47,6 +47,9 @@ public final class RunningCarrel implements AutoCloseable {
     static final String USERS = "ada:%1$s:\nben:%1$s:\nadmin:%1$s:admin\n".formatted(HASH);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /// A demo may have to start a killed node before it can stop.
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(120);
+
     private static final Pattern TOOK_OVER = Pattern.compile("(\\d+) took over from (\\d+)");
     private static final ObjectMapper JSON = new ObjectMapper();
     /// All open instances, whose output is included in timeout messages.
@@ -263,7 +266,7 @@ public final class RunningCarrel implements AutoCloseable {
     }
 
     Process startUpgrade() throws IOException {
-        return startUpgrade(ProgramJar.withScript(ProgramJar.command()));
+        return startUpgrade(ProgramJar.withScript(ProgramJar.cachedCommand()));
     }
 
     private Process startUpgrade(List<String> version) throws IOException {
@@ -275,7 +278,7 @@ public final class RunningCarrel implements AutoCloseable {
 
     /// Runs a local Carrel command with this instance's settings and without a token.
     public CommandResult command(String... arguments) throws Exception {
-        return commandOf(ProgramJar.command(), arguments);
+        return commandOf(ProgramJar.cachedCommand(), arguments);
     }
 
     /// @param version the command that runs a version of Carrel
@@ -554,10 +557,10 @@ public final class RunningCarrel implements AutoCloseable {
     void stop() throws Exception {
         process.destroy();
         try {
-            process.onExit().get(40, TimeUnit.SECONDS);
+            process.onExit().get(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException tooLong) {
             process.destroyForcibly();
-            throw new AssertionError("carrel did not stop in 40 s after TERM: " + outputText());
+            throw new AssertionError("carrel did not stop within " + STOP_TIMEOUT + " after TERM: " + outputText());
         }
     }
 

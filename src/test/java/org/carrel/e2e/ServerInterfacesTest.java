@@ -15,28 +15,44 @@ import org.carrel.support.Needs.Thing;
 import org.carrel.support.TestRequest;
 import org.carrel.support.tier.LongScenario;
 import org.carrel.web.rest.RestApiFixture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// Compares the interfaces that only a running server shows with those of every recorded release: metrics, and the
 /// paths of the APIs that imitate other systems. The other interfaces are in `compatibility/InterfacesTest`.
 /// Only root can start a cluster node.
 @Needs({Thing.ROOT, Thing.PERL})
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ServerInterfacesTest {
     private static final String METRICS = "metrics.txt";
     private static final String PATHS = "compatibility-apis.txt";
     private static final String TABLES = "local-tables.txt";
 
+    private static ServerWithEveryFeature server;
+
+    @BeforeAll
+    static void open() throws Exception {
+        server = ServerWithEveryFeature.start(List.of());
+    }
+
+    @AfterAll
+    static void close() throws Exception {
+        if (server != null) server.close();
+    }
+
     @Test
     void released_metrics_tables_and_paths_of_compatibility_apis_still_exist() throws Exception {
-        try (ServerWithEveryFeature server = ServerWithEveryFeature.start(List.of())) {
-            RecordedRelease.assertCompatible(
-                    METRICS, MetricFacts.collect(server), "Dashboards and alerts rely on metric names and labels.");
-            RecordedRelease.assertCompatible(
-                    PATHS,
-                    CompatibilityApiFacts.collect(server),
-                    "Clients of the systems that Carrel imitates must still work.");
-            RecordedRelease.assertCompatible(TABLES, localTables(server.carrel()), "Scripts read columns by position.");
-        }
+        RecordedRelease.assertCompatible(
+                METRICS, MetricFacts.collect(server), "Dashboards and alerts rely on metric names and labels.");
+        RecordedRelease.assertCompatible(
+                PATHS,
+                CompatibilityApiFacts.collect(server),
+                "Clients of the systems that Carrel imitates must still work.");
+        RecordedRelease.assertCompatible(TABLES, localTables(server.carrel()), "Scripts read columns by position.");
     }
 
     /// Collects the tables of the commands that work only through the local socket.
@@ -50,20 +66,20 @@ class ServerInterfacesTest {
         return facts;
     }
 
-    /// The tests of access rules and of the OpenAPI document see only the routes that the fixture lists.
+    /// The tests of access rules and of the OpenAPI document see only the routes that the fixture lists. This
+    /// test runs first, because the other test applies settings.
     @Test
+    @Order(1)
     void the_api_fixture_has_the_same_operations_as_a_real_server() throws Exception {
-        try (ServerWithEveryFeature server = ServerWithEveryFeature.start(List.of())) {
-            JsonNode real = server.carrel()
-                    .json(server.portal()
-                            .send("GET", ApiProtocol.OPENAPI, Map.of(), "")
-                            .body());
-            JsonNode fixture = RestApiFixture.body(new RestApiFixture().send(TestRequest.get(ApiProtocol.OPENAPI)));
-            assertThat(operations(fixture))
-                    .as("the operations of RestApiFixture")
-                    .isNotEmpty()
-                    .containsExactlyInAnyOrderElementsOf(operations(real));
-        }
+        JsonNode real = server.carrel()
+                .json(server.portal()
+                        .send("GET", ApiProtocol.OPENAPI, Map.of(), "")
+                        .body());
+        JsonNode fixture = RestApiFixture.body(new RestApiFixture().send(TestRequest.get(ApiProtocol.OPENAPI)));
+        assertThat(operations(fixture))
+                .as("the operations of RestApiFixture")
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(operations(real));
     }
 
     private static List<String> operations(JsonNode document) {
@@ -78,10 +94,10 @@ class ServerInterfacesTest {
     @Test
     @LongScenario("record-release")
     void record_a_release() throws Exception {
-        try (ServerWithEveryFeature server = ServerWithEveryFeature.start(StoredState.releasedProgram())) {
-            RecordedRelease.toRecord().record(METRICS, MetricFacts.collect(server));
-            RecordedRelease.toRecord().record(PATHS, CompatibilityApiFacts.collect(server));
-            RecordedRelease.toRecord().record(TABLES, localTables(server.carrel()));
+        try (ServerWithEveryFeature old = ServerWithEveryFeature.start(StoredState.releasedProgram())) {
+            RecordedRelease.toRecord().record(METRICS, MetricFacts.collect(old));
+            RecordedRelease.toRecord().record(PATHS, CompatibilityApiFacts.collect(old));
+            RecordedRelease.toRecord().record(TABLES, localTables(old.carrel()));
         }
     }
 }

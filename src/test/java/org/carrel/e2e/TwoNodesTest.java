@@ -39,14 +39,18 @@ import org.carrel.support.Needs.Thing;
 import org.carrel.support.ProgramJar;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests a two-node cluster on two loopback addresses. Sessions on the second node are used through the first.
 @Tag("real")
 @Needs(Thing.ROOT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TwoNodesTest {
     /// A loopback subnet reserved for this test. Other tests may run concurrently, and cluster membership listens
     /// on its own port.
@@ -77,6 +81,10 @@ class TwoNodesTest {
         // hash.
         Files.copy(one.state().resolve("users"), two.state().resolve("users"), StandardCopyOption.REPLACE_EXISTING);
         Files.setPosixFilePermissions(two.state().resolve("users"), PosixFilePermissions.fromString("rw-r--r--"));
+        awaitBothUp();
+    }
+
+    private void awaitBothUp() throws Exception {
         for (RunningCarrel each : List.of(one, two))
             RunningCarrel.await("both see each other", () -> each.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
     }
@@ -338,6 +346,17 @@ class TwoNodesTest {
         two.awaitState("ben", id, "ended");
     }
 
+    /// Runs last, because it restarts the first node.
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void two_replicas_of_a_service_are_started_balanced_restarted_adopted_and_stopped() throws Exception {
+        awaitBothUp();
+        for (String user : List.of("ada", "ben")) endAllOf(user);
+        try (ServiceLifecycle services = new ServiceLifecycle(one, two)) {
+            services.run();
+        }
+    }
+
     private static String answers(RunningCarrel gateway, String bensSession) {
         try {
             return gateway.raw("ben", bensSession, "GET", "/who", "");
@@ -374,7 +393,15 @@ class TwoNodesTest {
                     kind: web
                     command: [%6$s, -Xmx64m, -cp, %7$s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
                     users: [ada, ben]
-                """.formatted(name, key, address, peerPort, peer, java, hello);
+                  site:
+                    kind: web
+                    service: true
+                    anonymous: true
+                    memory: 200M
+                    install: [/bin/sh, -c, "echo made ready"]
+                    command: &hello [%6$s, -Xmx64m, -cp, %7$s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
+                  club: {kind: web, service: true, host: %8$s, memory: 200M, command: *hello}
+                """.formatted(name, key, address, peerPort, peer, java, hello, ServiceLifecycle.CLUB);
     }
 
     private static LocatorAssertions.HasTextOptions within() {

@@ -88,12 +88,22 @@ public final class ProgramJar {
         }
     }
 
-    /// Returns the command that starts a short CLI command. It does not use the AOT cache, which would load all
-    /// server classes.
+    /// Returns the command that starts a short CLI command. It does not use the AOT cache, so it also works on
+    /// a copy of the program.
     public static List<String> command() {
         List<String> command = new ArrayList<>(common());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         Cache.FILE.ifPresent(file -> command.add("-Dcarrel.aot=" + file));
+        command.addAll(List.of("-cp", classPath(), MAIN));
+        return command;
+    }
+
+    /// Returns `command()` with the server's AOT cache, which saves a third of a command's CPU time.
+    public static List<String> cachedCommand() {
+        List<String> command = new ArrayList<>(common());
+        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(flags("FRUGAL"));
+        command.addAll(cacheFlags());
         command.addAll(List.of("-cp", classPath(), MAIN));
         return command;
     }
@@ -143,6 +153,7 @@ public final class ProgramJar {
             List<String> command = new ArrayList<>(common());
             command.addAll(SERVER);
             command.addAll(NO_PROFILES);
+            command.add("-XX:TieredStopAtLevel=1");
             command.addAll(List.of("-XX:AOTCacheOutput=" + file, "-cp", classPath(), MAIN, "warm"));
             return train(command, file);
         });

@@ -17,38 +17,36 @@ class MembershipTest {
     private static final int ROUNDS = Integer.getInteger("carrel.rounds", 1);
 
     @Test
-    void nodes_with_a_peer_list_form_one_cluster_and_exchange_gossip() throws Exception {
+    void nodes_with_a_peer_list_form_one_cluster_that_detects_a_kill_and_tolerates_a_pause() throws Exception {
         try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
-            List<MemberProcess> three =
-                    List.of(members.start(1, 1, 2, 3), members.start(2, 1, 2, 3), members.start(3, 1, 2, 3));
+            List<MemberProcess> three = new ArrayList<>();
+            for (int number = 1; number <= 3; number++) three.add(members.start(number, 1, 2, 3));
             MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
+            assertKilledNodeIsDetectedAndRejoins(members, three);
+            // The pauses come last, so that they do not affect the measured detection times.
+            assertThreeSecondPauseMakesNoNodeSuspect(three);
         }
     }
 
-    @Test
-    void a_killed_node_is_detected_and_can_rejoin() throws Exception {
+    /// Replaces each killed member in `three` with its restarted process.
+    private static void assertKilledNodeIsDetectedAndRejoins(MemberProcesses members, List<MemberProcess> three)
+            throws Exception {
         List<Long> seconds = new ArrayList<>();
-        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
-            List<MemberProcess> three =
-                    new ArrayList<>(List.of(members.start(1, 2, 3), members.start(2, 1, 3), members.start(3, 1, 2)));
+        for (int round = 0; round < ROUNDS; round++) {
+            int victim = round % 3;
+            String name = three.get(victim).name;
+            TimeUnit.SECONDS.sleep(5); // Let the failure detectors collect heartbeat samples.
+            long killed = System.currentTimeMillis();
+            three.get(victim).kill();
+            for (MemberProcess other : three)
+                if (other != three.get(victim)) {
+                    Line line = other.await(
+                            killed, it -> !it.state(name).startsWith("up"), MemberProcesses.TIMEOUT_SECONDS);
+                    other.await(killed, it -> it.state(name).equals("unreachable"), MemberProcesses.TIMEOUT_SECONDS);
+                    seconds.add(line.millis() - killed);
+                }
+            three.set(victim, members.start(victim + 1, (victim + 1) % 3 + 1, (victim + 2) % 3 + 1));
             MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
-            for (int round = 0; round < ROUNDS; round++) {
-                int victim = round % 3;
-                String name = three.get(victim).name;
-                TimeUnit.SECONDS.sleep(5); // Let the failure detectors collect heartbeat samples.
-                long killed = System.currentTimeMillis();
-                three.get(victim).kill();
-                for (MemberProcess other : three)
-                    if (other != three.get(victim)) {
-                        Line line = other.await(
-                                killed, it -> !it.state(name).startsWith("up"), MemberProcesses.TIMEOUT_SECONDS);
-                        other.await(
-                                killed, it -> it.state(name).equals("unreachable"), MemberProcesses.TIMEOUT_SECONDS);
-                        seconds.add(line.millis() - killed);
-                    }
-                three.set(victim, members.start(victim + 1, (victim + 1) % 3 + 1, (victim + 2) % 3 + 1));
-                MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
-            }
         }
         Collections.sort(seconds);
         System.out.printf(
@@ -60,21 +58,16 @@ class MembershipTest {
         }
     }
 
-    @Test
-    void a_three_second_pause_does_not_make_a_node_suspect() throws Exception {
-        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
-            List<MemberProcess> three = List.of(members.start(1, 2, 3), members.start(2, 1, 3), members.start(3, 1, 2));
-            MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
-            for (int round = 0; round < ROUNDS; round++) {
-                TimeUnit.SECONDS.sleep(5);
-                long stopped = System.currentTimeMillis();
-                three.getFirst().pause(3);
-                TimeUnit.SECONDS.sleep(6);
-                for (MemberProcess member : three)
-                    assertThat(member.lines().stream().filter(line -> line.millis() >= stopped))
-                            .as(member.name)
-                            .isEmpty();
-            }
+    private static void assertThreeSecondPauseMakesNoNodeSuspect(List<MemberProcess> three) throws Exception {
+        for (int round = 0; round < ROUNDS; round++) {
+            TimeUnit.SECONDS.sleep(5);
+            long stopped = System.currentTimeMillis();
+            three.getFirst().pause(3);
+            TimeUnit.SECONDS.sleep(6);
+            for (MemberProcess member : three)
+                assertThat(member.lines().stream().filter(line -> line.millis() >= stopped))
+                        .as(member.name)
+                        .isEmpty();
         }
     }
 

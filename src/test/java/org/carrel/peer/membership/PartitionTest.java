@@ -17,49 +17,48 @@ class PartitionTest {
     private static final int PARTITION_SECONDS = Integer.getInteger("carrel.cut", 15);
 
     @Test
-    void the_cluster_recovers_when_a_partition_heals() throws Exception {
-        try (VirtualLan lan = new VirtualLan(2, 3);
-                MemberProcesses members = new MemberProcesses(lan, true)) {
-            List<MemberProcess> left = new ArrayList<>();
-            List<MemberProcess> right = new ArrayList<>();
-            for (int number = 1; number <= 5; number++) (number <= 2 ? left : right).add(members.start(number));
-            List<MemberProcess> all = new ArrayList<>(left);
-            all.addAll(right);
-            String island = MemberProcesses.awaitOneCluster(all, 120);
-
-            long cut = System.currentTimeMillis();
-            lan.cut();
-            for (MemberProcess member : left)
-                member.await(cut, line -> line.count("unreachable") == 3 && line.count("up") == 1, 60);
-            for (MemberProcess member : right)
-                member.await(cut, line -> line.count("unreachable") == 2 && line.count("up") == 2, 60);
-            TimeUnit.MILLISECONDS.sleep(Math.max(0, cut + PARTITION_SECONDS * 1000L - System.currentTimeMillis()));
-            lan.heal();
-            long healed = System.currentTimeMillis();
-            assertThat(MemberProcesses.awaitOneCluster(all, 90)).isEqualTo(island);
-            System.out.printf(
-                    "cut for %d s; one cluster again after %d ms%n",
-                    (healed - cut) / 1000, System.currentTimeMillis() - healed);
-            for (MemberProcess member : all)
-                assertThat(member.lines().stream().filter(line -> line.millis() >= cut))
-                        .as(member.name)
-                        .allMatch(line -> line.isMember() && line.island().equals(island));
-        }
-    }
-
-    @Test
-    void islands_that_formed_separately_merge_when_connected() throws Exception {
+    void separate_islands_merge_and_the_cluster_recovers_from_a_later_partition() throws Exception {
         try (VirtualLan lan = new VirtualLan(2, 3);
                 MemberProcesses members = new MemberProcesses(lan, true)) {
             lan.cut();
             List<MemberProcess> all = new ArrayList<>();
             for (int number = 1; number <= 5; number++) all.add(members.start(number));
-            MemberProcesses.awaitOneCluster(all.subList(0, 2), 90);
-            String larger = MemberProcesses.awaitOneCluster(all.subList(2, 5), 90);
-            lan.heal();
-            long healed = System.currentTimeMillis();
-            assertThat(MemberProcesses.awaitOneCluster(all, 120)).isEqualTo(larger);
-            System.out.printf("islands of 2 and 3 merged after %d ms%n", System.currentTimeMillis() - healed);
+            String island = assertIslandsMergeWhenConnected(lan, all);
+            assertRecoversWhenPartitionHeals(lan, all, island);
         }
+    }
+
+    /// @return the ID of the merged island
+    private static String assertIslandsMergeWhenConnected(VirtualLan lan, List<MemberProcess> all) throws Exception {
+        MemberProcesses.awaitOneCluster(all.subList(0, 2), 90);
+        String larger = MemberProcesses.awaitOneCluster(all.subList(2, 5), 90);
+        lan.heal();
+        long healed = System.currentTimeMillis();
+        assertThat(MemberProcesses.awaitOneCluster(all, 120)).isEqualTo(larger);
+        System.out.printf("islands of 2 and 3 merged after %d ms%n", System.currentTimeMillis() - healed);
+        return larger;
+    }
+
+    private static void assertRecoversWhenPartitionHeals(VirtualLan lan, List<MemberProcess> all, String island)
+            throws Exception {
+        List<MemberProcess> left = all.subList(0, 2);
+        List<MemberProcess> right = all.subList(2, 5);
+        long cut = System.currentTimeMillis();
+        lan.cut();
+        for (MemberProcess member : left)
+            member.await(cut, line -> line.count("unreachable") == 3 && line.count("up") == 1, 60);
+        for (MemberProcess member : right)
+            member.await(cut, line -> line.count("unreachable") == 2 && line.count("up") == 2, 60);
+        TimeUnit.MILLISECONDS.sleep(Math.max(0, cut + PARTITION_SECONDS * 1000L - System.currentTimeMillis()));
+        lan.heal();
+        long healed = System.currentTimeMillis();
+        assertThat(MemberProcesses.awaitOneCluster(all, 90)).isEqualTo(island);
+        System.out.printf(
+                "cut for %d s; one cluster again after %d ms%n",
+                (healed - cut) / 1000, System.currentTimeMillis() - healed);
+        for (MemberProcess member : all)
+            assertThat(member.lines().stream().filter(line -> line.millis() >= cut))
+                    .as(member.name)
+                    .allMatch(line -> line.isMember() && line.island().equals(island));
     }
 }

@@ -52,37 +52,47 @@ class LinkedBrowserTest {
     private Playwright playwright;
     private Browser browser;
     private Path directory;
+    private LinkedApp shared;
     private LinkedApp app;
     private InterruptibleProxy proxy;
 
     @BeforeAll
-    void openBrowser() {
+    void openBrowserAndApp() throws Exception {
         playwright = Chromium.playwright();
         browser = Chromium.launchShell(playwright);
+        directory = Files.createTempDirectory(Path.of("/tmp"), "c");
+        // The resume window exceeds all test timeouts. Without a gateway, a busy R process accepts a reconnection only
+        // after a burst has finished.
+        shared = new LinkedApp(directory, APP, Map.of("CARREL_LINK_WINDOW", "120"));
     }
 
     @AfterAll
-    void closeBrowser() {
+    void closeBrowserAndApp() throws Exception {
         if (browser != null) browser.close();
         if (playwright != null) playwright.close();
+        if (shared != null) shared.close();
+        if (directory == null) return;
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
+        }
     }
 
     @BeforeEach
     void open() throws Exception {
-        directory = Files.createTempDirectory(Path.of("/tmp"), "c");
-        // The resume window exceeds all test timeouts. Without a gateway, a busy R process accepts a reconnection only
-        // after a burst has finished.
-        app = new LinkedApp(directory, APP, Map.of("CARREL_LINK_WINDOW", "120"));
+        app = shared;
         proxy = new InterruptibleProxy(app.socket());
     }
 
     @AfterEach
     void close() throws Exception {
         proxy.close();
-        app.close();
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
-        }
+        if (app != shared) app.close();
+    }
+
+    /// Returns the number of the page's Shiny session. R counts the sessions of all tests.
+    private static String sessionNumber(Page page) {
+        assertThat(page.locator("#pages")).not().isEmpty();
+        return page.locator("#pages").textContent();
     }
 
     private Page openApp() throws Exception {
@@ -96,6 +106,7 @@ class LinkedBrowserTest {
     void every_click_and_output_arrives_once_despite_disconnects_during_a_burst() throws Exception {
         Random random = new Random(Long.getLong("carrel.seed", 7));
         try (Page page = openApp()) {
+            String session = sessionNumber(page);
             int clicks = 0;
             for (int round = 0; round < ROUNDS; round++) {
                 // R accepts the reconnection only after a burst has finished, so each round needs its own burst.
@@ -116,7 +127,7 @@ class LinkedBrowserTest {
                     .isEqualTo(IntStream.rangeClosed(0, ROUNDS * BURST_TICKS)
                             .boxed()
                             .toList());
-            assertThat(page.locator("#pages")).hasText("1");
+            assertThat(page.locator("#pages")).hasText(session);
             assertThat(page.locator("#shiny-disconnected-overlay").count()).isZero();
             assertThat(states(page, "gone") + states(page, "plain")).isZero();
         }
@@ -125,6 +136,7 @@ class LinkedBrowserTest {
     @Test
     void detects_dropped_traffic_and_reconnects() throws Exception {
         try (Page page = openApp()) {
+            String session = sessionNumber(page);
             proxy.dropTraffic();
             page.locator("#count").click();
             await(page, "cut");
@@ -132,7 +144,7 @@ class LinkedBrowserTest {
             proxy.restore();
             await(page, "resumed");
             assertThat(page.locator("#page")).hasText("1", within());
-            assertThat(page.locator("#pages")).hasText("1");
+            assertThat(page.locator("#pages")).hasText(session);
         }
     }
 
@@ -157,9 +169,8 @@ class LinkedBrowserTest {
 
     @Test
     void a_page_that_reconnects_too_late_is_shown_as_disconnected() throws Exception {
-        close();
-        directory = Files.createTempDirectory(Path.of("/tmp"), "c");
-        app = new LinkedApp(directory, APP, Map.of("CARREL_LINK_WINDOW", "1"));
+        proxy.close();
+        app = new LinkedApp(Files.createDirectory(directory.resolve("late")), APP, Map.of("CARREL_LINK_WINDOW", "1"));
         proxy = new InterruptibleProxy(app.socket());
         try (Page page = openApp()) {
             page.locator("#count").click();
@@ -176,14 +187,16 @@ class LinkedBrowserTest {
     @Test
     void leaving_the_page_or_closing_the_session_ends_it_immediately() throws Exception {
         try (Page page = openApp()) {
+            String session = sessionNumber(page);
             page.navigate("about:blank");
-            app.awaitLog("SESSION ENDED 1");
+            app.awaitLog("SESSION ENDED " + session + "\n");
         }
         try (Page page = openApp()) {
+            String session = sessionNumber(page);
             page.locator("#close").click();
             await(page, "gone");
             assertThat(page.locator("#shiny-disconnected-overlay").count()).isOne();
-            app.awaitLog("SESSION ENDED 2");
+            app.awaitLog("SESSION ENDED " + session + "\n");
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -93,23 +94,21 @@ class ShinyLinkTest {
     }
 
     @Test
-    void a_completed_handshake_leaves_no_timer_that_would_make_shiny_spin() throws Exception {
+    void a_handshake_and_a_resume_leave_no_timer_and_do_not_affect_the_apps_random_numbers() throws Exception {
         try (LinkedApp app = app();
                 LinkedPage page = app.page()) {
+            // A timer would make Shiny spin.
             page.input("timer", "1");
             assertThat(page.until("\"timer\":")).contains("FALSE");
-        }
-    }
-
-    @Test
-    void a_resumed_page_leaves_no_timer() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page();
-                LinkedPage other = app.page()) {
-            page.disconnect();
-            Await.until("the page is missed", () -> hasTimer(other));
-            page.resume(app.dial());
-            assertThat(hasTimer(other)).isFalse();
+            try (LinkedPage other = app.page()) {
+                page.disconnect();
+                Await.until("the page is missed", () -> hasTimer(other));
+                page.resume(app.dial());
+                assertThat(hasTimer(other)).isFalse();
+            }
+            page.input("random", "1");
+            // This is the first random number after set.seed(1).
+            assertThat(page.until("\"random\"")).contains("0.2655086");
         }
     }
 
@@ -221,7 +220,7 @@ class ShinyLinkTest {
                 LinkedPage other = shared.page()) {
             page.connection.send(frame);
             assertThat(page.nextControlFrame()).matches("(h 1 refused|b).*");
-            awaitEndOf(page);
+            awaitEndOf(shared, page);
             other.input("say", "\"unharmed\"");
             other.until("unharmed");
         }
@@ -244,9 +243,17 @@ class ShinyLinkTest {
     }
 
     @Test
-    void limits_the_output_queued_for_a_disconnected_page() throws Exception {
-        try (LinkedApp app = app("CARREL_LINK_KEEP", "100000");
-                LinkedPage page = app.page();
+    void limits_the_output_that_is_kept_for_a_page() throws Exception {
+        try (LinkedApp app = app("CARREL_LINK_KEEP", "100000")) {
+            // This step must be first, because it waits until R has any timer.
+            endsADisconnectedPageWithTooMuchOutput(app);
+            endsAPageThatAcknowledgesNothing(app);
+            deliversOutputOverTheLimitButResumesOnlyAfterAnAcknowledgement(app);
+        }
+    }
+
+    private static void endsADisconnectedPageWithTooMuchOutput(LinkedApp app) throws Exception {
+        try (LinkedPage page = app.page();
                 LinkedPage other = app.page()) {
             page.input("later", "300");
             page.until("\"soon\"");
@@ -254,25 +261,21 @@ class ShinyLinkTest {
             Await.until("the page is missed", () -> hasTimer(other));
             other.input("now", "1");
             app.awaitLog("ended: more than 100000 bytes were queued while the page was disconnected");
-            app.awaitLog("SESSION ENDED 1");
+            awaitEndOf(app, page);
             assertThat(page.resume(app.dial())).startsWith("h 1 gone");
         }
     }
 
-    @Test
-    void a_page_that_acknowledges_nothing_is_ended_with_its_reason() throws Exception {
-        try (LinkedApp app = app("CARREL_LINK_KEEP", "100000");
-                LinkedPage page = app.page()) {
+    private static void endsAPageThatAcknowledgesNothing(LinkedApp app) throws Exception {
+        try (LinkedPage page = app.page()) {
             page.input("fat", "2000");
             assertThat(page.nextControlFrame()).contains("the page did not acknowledge them");
-            app.awaitLog("SESSION ENDED 1");
+            awaitEndOf(app, page);
         }
     }
 
-    @Test
-    void output_over_the_buffer_limit_is_delivered_but_prevents_a_resume_until_acknowledged() throws Exception {
-        try (LinkedApp app = app("CARREL_LINK_KEEP", "100000");
-                LinkedPage page = app.page()) {
+    private static void deliversOutputOverTheLimitButResumesOnlyAfterAnAcknowledgement(LinkedApp app) throws Exception {
+        try (LinkedPage page = app.page()) {
             page.input("fat", "300");
             page.until(message -> page.messages.size() > 302);
             page.connection.send("a" + page.received);
@@ -286,7 +289,7 @@ class ShinyLinkTest {
             page.until("\"fat\"");
             page.disconnect();
             assertThat(page.resume(app.dial())).startsWith("h 1 gone");
-            app.awaitLog("SESSION ENDED 1");
+            awaitEndOf(app, page);
         }
     }
 
@@ -294,18 +297,19 @@ class ShinyLinkTest {
     void leaving_a_page_ends_its_shiny_session_immediately() throws Exception {
         try (LinkedPage page = shared.page()) {
             page.connection.send("b");
-            awaitEndOf(page);
+            awaitEndOf(shared, page);
         }
     }
 
     @Test
     void discards_a_page_that_disconnects_before_its_first_message() throws Exception {
-        try (LinkedApp app = app();
-                UnixWebSocket connection = app.dial()) {
+        int logged = shared.logText().length();
+        try (UnixWebSocket connection = shared.dial()) {
             connection.send("h 1 new");
             connection.receive();
             connection.close();
-            app.awaitLog("the page disconnected before it sent its first message");
+            String line = "the page disconnected before it sent its first message";
+            Await.until(line, Duration.ofMinutes(1), () -> shared.logText().indexOf(line, logged) >= 0);
         }
     }
 
@@ -347,18 +351,6 @@ class ShinyLinkTest {
                 assertThat(frame).isEqualTo("a33");
                 return;
             }
-        }
-    }
-
-    @Test
-    void the_link_does_not_affect_the_apps_random_numbers() throws Exception {
-        try (LinkedApp app = app();
-                LinkedPage page = app.page()) {
-            page.disconnect();
-            page.resume(app.dial());
-            page.input("random", "1");
-            // This is the first random number after set.seed(1).
-            assertThat(page.until("\"random\"")).contains("0.2655086");
         }
     }
 
@@ -548,14 +540,14 @@ class ShinyLinkTest {
         }
     }
 
-    /// Waits until the shared app logs the end of the Shiny session whose number it sent to the page.
-    private static void awaitEndOf(LinkedPage page) throws Exception {
+    /// Waits until the app logs the end of the Shiny session whose number it sent to the page.
+    private static void awaitEndOf(LinkedApp app, LinkedPage page) throws Exception {
         String greeting = page.messages.stream()
                 .map(Message::text)
                 .filter(text -> text.contains("\"page\":"))
                 .findFirst()
                 .orElseThrow();
-        shared.awaitLog("SESSION ENDED " + number(greeting) + "\n");
+        app.awaitLog("SESSION ENDED " + number(greeting) + "\n");
     }
 
     private static int number(String message) {

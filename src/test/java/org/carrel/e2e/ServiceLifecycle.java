@@ -3,78 +3,32 @@ package org.carrel.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import org.carrel.cluster.trust.ClusterKey;
-import org.carrel.cluster.trust.ClusterName;
-import org.carrel.support.FreePort;
-import org.carrel.support.Needs;
-import org.carrel.support.Needs.Thing;
-import org.carrel.support.ProgramJar;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
-/// Tests launching, load balancing, killing, adopting and stopping a service on a two-node cluster.
-@Tag("real")
-@Needs(Thing.ROOT)
-class ServicesTest {
-    /// A loopback subnet reserved for this test. Other tests may run concurrently, and cluster membership listens
-    /// on its own port.
-    private static final String NETWORK = "127.0.11.";
+/// Launches, load balances, kills, adopts and stops a service on the cluster of `TwoNodesTest`. Closing this object
+/// stops the services.
+final class ServiceLifecycle implements AutoCloseable {
+    static final String CLUB = "club.example.org";
 
-    private static final String CLUB = "club.example.org";
+    private final RunningCarrel one;
+    private final RunningCarrel two;
 
-    private final Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    private Path directory;
-    private Path hello;
-    private RunningCarrel one;
-    private RunningCarrel two;
+    ServiceLifecycle(RunningCarrel one, RunningCarrel two) {
+        this.one = one;
+        this.two = two;
+    }
 
-    @BeforeEach
-    void open() throws Exception {
-        directory = Files.createTempDirectory(Path.of("/tmp"), "ck");
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        hello = Files.copy(Path.of(ProgramJar.classPath().split(":")[0]), directory.resolve("hello.jar"));
-        Files.setPosixFilePermissions(hello, PosixFilePermissions.fromString("rw-r--r--"));
-        ClusterKey.create(directory.resolve("key"), new ClusterName("lab"), Instant.now());
-        int first = FreePort.next();
-        int second = FreePort.next();
-        one = RunningCarrel.up(settings("n1", NETWORK + 1, first, NETWORK + "2:" + second));
-        two = RunningCarrel.up(settings("n2", NETWORK + 2, second, NETWORK + "1:" + first));
-        Path users = two.state().resolve("users");
-        Files.copy(one.state().resolve("users"), users, StandardCopyOption.REPLACE_EXISTING);
-        Files.setPosixFilePermissions(users, PosixFilePermissions.fromString("rw-r--r--"));
-        for (RunningCarrel each : List.of(one, two))
-            RunningCarrel.await("both see each other", () -> each.nodeStates().equals(Map.of("n1", "up", "n2", "up")));
+    @Override
+    public void close() throws Exception {
+        for (String service : List.of("site", "club")) launch(two, service, 0);
+    }
+
+    void run() throws Exception {
         RunningCarrel.await("both reach each other", () -> answers(one, "n2") && answers(two, "n1"));
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        if (two != null) {
-            for (String service : List.of("site", "club")) launch(two, service, 0);
-            two.close();
-        }
-        if (one != null) one.close();
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);
-        }
-    }
-
-    @Test
-    void two_replicas_are_started_balanced_restarted_adopted_and_stopped() throws Exception {
         var result = one.command("launch", "2", "site");
         assertThat(result.output()).contains("n1 | made ready", "n2 | made ready", "replicas of site: 2");
         assertThat(result.status()).isZero();
@@ -229,21 +183,5 @@ class ServicesTest {
     private static String launch(RunningCarrel at, String service, int replicas) throws Exception {
         return at.send("admin", "POST", "/api/v1/services/" + service, "{\"copies\":" + replicas + "}")
                 .body();
-    }
-
-    private String settings(String name, String address, int peerPort, String peer) {
-        return """
-                node: {name: %s}
-                cluster: {key: %s, address: %s, door: %d, peers: ["%s"], mdns: off}
-                apps:
-                  site:
-                    kind: web
-                    service: true
-                    anonymous: true
-                    memory: 200M
-                    install: [/bin/sh, -c, "echo made ready"]
-                    command: &hello [%s, -Xmx64m, -cp, %s, org.carrel.tools.hello.Hello, --socket, "{socket}"]
-                  club: {kind: web, service: true, host: %s, memory: 200M, command: *hello}
-                """.formatted(name, directory.resolve("key"), address, peerPort, peer, java, hello, CLUB);
     }
 }
