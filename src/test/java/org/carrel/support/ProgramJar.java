@@ -27,7 +27,9 @@ public final class ProgramJar {
     private static final List<String> SERVER = flags("SERVER");
     private static final List<String> NO_PROFILES =
             List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:-AOTRecordTraining");
-    private static final int TRAINING_SECONDS = 120;
+    /// The training shares the cores with the other test JVMs. Without its cache, every node of the run costs twice as
+    /// much.
+    private static final int TRAINING_SECONDS = 420;
     /// The runner turns the training off for a single class, which then uses only a cache that already exists.
     private static final boolean MAY_TRAIN = !"false".equals(System.getProperty("carrel.train"));
     private static final Path CLASSES = Path.of("target", "classes");
