@@ -257,6 +257,8 @@ class PagesInBrowserTest {
                         .setBody(
                                 queuePage(asked.request().isNavigationRequest() ? "/app/show?carrel-enter" : ticket))));
         page.waitForRequest(asked -> asked.url().endsWith(ticket), () -> page.navigate(portal.url("/app/show")));
+        // Playwright fails to close a page whose request is being routed, so the polling must end first.
+        page.navigate("about:blank");
     }
 
     /// Returns a visitor's queue page that polls the given URL.
