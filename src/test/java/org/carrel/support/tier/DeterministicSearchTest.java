@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.domain.Require;
 import org.carrel.tools.simulator.SeedSearch;
 import org.junit.jupiter.api.Test;
@@ -16,22 +16,27 @@ class DeterministicSearchTest {
     @TempDir
     Path directory;
 
-    private final AtomicInteger runs = new AtomicInteger();
-
     private DeterministicSearch search(String inputs, Class<?> entryPoint) {
         return new DeterministicSearch(directory.resolve("passed"), inputs, List.of(entryPoint));
     }
 
+    /// Catches the skip, which would otherwise skip this test instead of failing it.
+    private boolean runs(DeterministicSearch search) throws Exception {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        try {
+            search.runIfChanged(() -> hasRun.set(true));
+        } catch (TestAbortedException skipped) {
+            return false;
+        }
+        return hasRun.get();
+    }
+
     @Test
     void a_search_that_has_passed_runs_again_only_with_other_inputs_or_other_code() throws Exception {
-        search("10 seeds", Require.class).runIfChanged(runs::incrementAndGet);
-        assertThatThrownBy(() -> search("10 seeds", Require.class).runIfChanged(runs::incrementAndGet))
-                .isInstanceOf(TestAbortedException.class);
-        assertThat(runs).hasValue(1);
-
-        search("11 seeds", Require.class).runIfChanged(runs::incrementAndGet);
-        search("11 seeds", SeedSearch.class).runIfChanged(runs::incrementAndGet);
-        assertThat(runs).hasValue(3);
+        assertThat(runs(search("10 seeds", Require.class))).isTrue();
+        assertThat(runs(search("10 seeds", Require.class))).isFalse();
+        assertThat(runs(search("11 seeds", Require.class))).isTrue();
+        assertThat(runs(search("11 seeds", SeedSearch.class))).isTrue();
     }
 
     @Test
