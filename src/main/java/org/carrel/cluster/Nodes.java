@@ -44,14 +44,21 @@ public interface Nodes {
     }
 
     /// Queries all nodes concurrently, except those that are unreachable. In a cluster, this method first waits for
-    /// the nodes that are joining, so the responses may include nodes that `view` lacks.
+    /// the nodes that are joining, so the responses may include nodes that `view` lacks. The absent members are
+    /// queried too, because they respond long before a busy node has rejoined them.
     /// @param view the current view
     default <T> Responses<T> all(View view, Duration timeout, Query<T> query) throws InterruptedException {
-        return listedIn(view, timeout, query);
+        return query(view, view.absent(), timeout, query);
     }
 
-    /// Like [#all], but queries only the nodes in the view, and waits for no joining node.
+    /// Like [#all], but queries only the members in the view, and waits for no joining node.
     default <T> Responses<T> listedIn(View view, Duration timeout, Query<T> query) throws InterruptedException {
+        return query(view, Set.of(), timeout, query);
+    }
+
+    /// @param absent the absent members that are queried too
+    private <T> Responses<T> query(View view, Set<NodeName> absent, Duration timeout, Query<T> query)
+            throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         Map<NodeName, T> answers = new LinkedHashMap<>();
         Set<NodeName> unreachable = new TreeSet<>(Comparator.comparing(NodeName::value));
@@ -65,9 +72,11 @@ public interface Nodes {
                 if (pending.containsKey(other.name())) continue;
                 else if (other.state() == OtherNode.State.UNREACHABLE) unreachable.add(other.name());
                 else pending.put(other.name(), threads.submit(() -> query.of(at(other.name()))));
+            for (NodeName name : absent) pending.computeIfAbsent(name, _ -> threads.submit(() -> query.of(at(name))));
             for (var one : pending.entrySet())
                 try {
                     answers.put(one.getKey(), one.getValue().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+                    unreachable.remove(one.getKey());
                 } catch (ExecutionException | TimeoutException failed) {
                     unreachable.add(one.getKey());
                 }

@@ -36,7 +36,7 @@ public record WaitingNodes(Nodes direct, Supplier<View> views, JoinWait joinWait
     public <T> Responses<T> all(View view, Duration timeout, Query<T> query) throws InterruptedException {
         joinWait.awaitWhile(
                 maxWaitBefore(timeout), () -> joinWait.hasUnlisted() || joinWait.lacksReport() || hasReturningNode());
-        return listedIn(views.get(), timeout, query);
+        return direct.all(views.get(), timeout, query);
     }
 
     @Override

@@ -2,6 +2,8 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -94,7 +96,11 @@ class RollingUpgradeTest {
 
     /// A request that comes immediately after an upgrade must get a response from every node.
     private static void assertHistoryIsComplete(RunningCarrel gateway) throws Exception {
-        assertThat(gateway.get("ada", "/api/v1/history").get("silent")).isEmpty();
+        long asked = System.nanoTime();
+        JsonNode silent = gateway.get("ada", "/api/v1/history").get("silent");
+        assertThat(silent)
+                .as("after %s, with the nodes %s", Duration.ofNanos(System.nanoTime() - asked), gateway.nodeStates())
+                .isEmpty();
     }
 
     private String started(int node, String name) throws Exception {

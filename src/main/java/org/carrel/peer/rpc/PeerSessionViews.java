@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.auth.identity.UserStatuses;
@@ -26,6 +27,7 @@ import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.HashTrie;
 import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
@@ -60,6 +62,7 @@ public final class PeerSessionViews implements Views, AutoCloseable {
     private final InstantSource time;
     private final ViewPublisher viewPublisher = new ViewPublisher();
     private final Map<SessionId, Learned> learned = new HashMap<>();
+    private final Map<SocketAddress, String> reportedNames = new ConcurrentHashMap<>();
     private final MergedSessions merged;
     private final Feed<View> ownViews;
     private final Loop follower = Loop.of("own-view", MIN_PUBLISH_INTERVAL, this::followOwn);
@@ -238,6 +241,13 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         return answering;
     }
 
+    /// Returns the peer address of the node with this name, if that node is responding.
+    Optional<SocketAddress> respondingAs(NodeName name) {
+        return respondingPeers().stream()
+                .filter(peer -> name.value().equals(reportedNames.get(peer)))
+                .findAny();
+    }
+
     /// Shows that a remote session has started or is stopping, before its node reports that. The change stays in the
     /// view even if an older report arrives later.
     void learn(SocketAddress peer, Session session) {
@@ -328,6 +338,7 @@ public final class PeerSessionViews implements Views, AutoCloseable {
     private void forget(SocketAddress peer) {
         synchronized (this) {
             known = known.without(peer);
+            reportedNames.remove(peer);
         }
         refresh();
     }
@@ -388,6 +399,7 @@ public final class PeerSessionViews implements Views, AutoCloseable {
             Map<SessionId, Sample> samples = RemoteSamples.merge(
                     updates.samples(), before == null ? Map.of() : before.samples, reported.keySet());
             Optional<NodeId> node = Optional.of(new NodeId(updates.nodeId()));
+            reportedNames.put(peer, updates.node());
             // A restarted node does not recognize earlier marks, so it sends a complete report.
             Instant since = before == null || !before.isResponding || updates.whole() ? time.instant() : before.since;
             known = known.with(peer, new PeerState(node, reported, withLearned(peer, reported), samples, true, since));

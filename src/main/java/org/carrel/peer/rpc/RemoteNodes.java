@@ -2,10 +2,12 @@ package org.carrel.peer.rpc;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Optional;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
@@ -28,13 +30,19 @@ public final class RemoteNodes implements Nodes {
         this.members = members;
     }
 
-    /// @throws IOException if the node is not a cluster member or has not announced its address yet
+    /// Until a member has announced its address, it is called at the address at which it reports its sessions. After
+    /// a restart, this node has those reports before it serves requests, while joining can take half a minute.
+    /// @throws IOException if the node is not a cluster member or its address is unknown
     @Override
     public Node at(NodeName name) throws IOException {
-        OtherNode node = members.current().others().get(name);
-        if (node == null || node.hint().isEmpty())
-            throw new PeerUnreachableException("the address of node " + name + " is unknown");
-        return new RemoteNode(protocol, calls, neighbours, addressOf(node.hint().get()));
+        View view = members.current();
+        Optional<OtherNode> member = Optional.ofNullable(view.others().get(name));
+        boolean isKnown = member.isPresent() || view.absent().contains(name);
+        SocketAddress address = member.flatMap(OtherNode::hint)
+                .<SocketAddress>map(RemoteNodes::addressOf)
+                .or(() -> isKnown ? neighbours.respondingAs(name) : Optional.empty())
+                .orElseThrow(() -> new PeerUnreachableException("the address of node " + name + " is unknown"));
+        return new RemoteNode(protocol, calls, neighbours, address);
     }
 
     static InetSocketAddress addressOf(OtherNode.Hint hint) {

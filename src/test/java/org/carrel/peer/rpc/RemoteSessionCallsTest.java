@@ -1,6 +1,7 @@
 package org.carrel.peer.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
@@ -25,8 +26,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestId;
+import org.carrel.cluster.JoinWait;
 import org.carrel.cluster.Node;
+import org.carrel.cluster.Nodes;
 import org.carrel.cluster.ServiceStatus;
+import org.carrel.cluster.WaitingNodes;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.NodeFacts;
@@ -170,6 +174,21 @@ class RemoteSessionCallsTest {
             assertThat(peerServer.connectionAges()).containsKey(third.node()).doesNotContainKey(owner.node());
         }
         Await.until("the connection is gone", () -> !peerServer.connectionAges().containsKey(third.node()));
+    }
+
+    @Test
+    void a_gateway_that_has_not_rejoined_yet_queries_the_former_members_that_respond() throws Exception {
+        NodeName responding = FakeAgent.NODE;
+        NodeName down = new NodeName("down");
+        View rejoining = new View(1, Map.of(), Map.of(), List.of(), Map.of(), Set.of(responding, down));
+        ViewPublisher members = lab.closeLater(new ViewPublisher());
+        members.publish(rejoining);
+        Nodes nodes = new WaitingNodes(
+                new RemoteNodes(calls, neighbours, members, FullProtocol.PROTOCOL), members::current, JoinWait.NONE);
+        var responses = nodes.all(rejoining, Duration.ofSeconds(30), it -> it.service(new AppId("r"), 0));
+        assertThat(responses.answers()).containsOnlyKeys(responding);
+        assertThat(responses.unreachable()).containsExactly(down);
+        assertThatThrownBy(() -> others.at(responding)).hasMessageContaining("is unknown");
     }
 
     @Test
