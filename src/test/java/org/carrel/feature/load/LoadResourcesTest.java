@@ -3,9 +3,11 @@ package org.carrel.feature.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.carrel.cluster.Node;
+import org.carrel.cluster.Nodes;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.load.LoadInfo.NodeLoadInfo;
 import org.carrel.peer.rpc.NodeCall;
@@ -61,7 +63,11 @@ class LoadResourcesTest {
     }
 
     private List<NodeLoadInfo> collect(Node node) throws InterruptedException {
-        return new LoadResources(agent, _ -> node, () -> FakeAgent.NOW)
+        Nodes nodes = name -> {
+            if (!name.equals(FakeAgent.NODE)) throw new IOException("the address is unknown");
+            return node;
+        };
+        return new LoadResources(agent, nodes, () -> FakeAgent.NOW)
                 .collect(QUERY)
                 .items();
     }

@@ -3,7 +3,9 @@ package org.carrel.feature.users;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.io.IOException;
 import java.util.Optional;
+import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
@@ -18,13 +20,14 @@ class ClusterUnusedAccountsTest {
 
     private final FakeAgent views = FakeAgent.withApps();
     private Optional<String> otherStamp = Optional.of("unused");
-    private final ClusterUnusedAccounts accounts = new ClusterUnusedAccounts(views, name -> new FakeNode() {
+    private final Nodes nodes = name -> new FakeNode() {
         @Override
         public <T> T api(Class<T> type) {
             UnusedAccounts local = _ -> name.equals(FakeAgent.NODE) ? Optional.of("unused") : otherStamp;
             return type.cast(local);
         }
-    });
+    };
+    private final ClusterUnusedAccounts accounts = new ClusterUnusedAccounts(views, nodes);
 
     @Test
     void an_account_is_used_as_soon_as_one_node_knows_it() throws Exception {
@@ -37,6 +40,10 @@ class ClusterUnusedAccountsTest {
     @Test
     void a_gateway_that_restarted_during_a_partition_does_not_decide_alone() {
         views.addAbsentMember(new NodeName("n2"));
-        assertThatIOException().isThrownBy(() -> accounts.stampOf(STUDENT)).withMessageContaining("n2");
+        var cutOff = new ClusterUnusedAccounts(views, name -> {
+            if (!name.equals(FakeAgent.NODE)) throw new IOException("the address is unknown");
+            return nodes.at(name);
+        });
+        assertThatIOException().isThrownBy(() -> cutOff.stampOf(STUDENT)).withMessageContaining("n2");
     }
 }
