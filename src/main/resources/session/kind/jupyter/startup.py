@@ -1,6 +1,7 @@
 """Part of each session's Jupyter configuration (JupyterDriver). It skips slow searches whose results nobody uses."""
 
 import glob
+import itertools
 import os
 import sys
 
@@ -42,3 +43,21 @@ def warn_about_missing_bytecode() -> None:
         packages = os.path.dirname(os.path.dirname(jupyter_core.__file__))
         command = sys.executable + " -m compileall -q " + packages
         print("Jupyter starts slowly, because it is not compiled. An administrator can run:", command, file=sys.stderr)
+
+
+def shorten_kernel_sockets() -> None:
+    """Numbers the kernels' sockets. Jupyter's own names have 49 bytes, and a whole path may have only 107.
+
+    The setting `KernelManager.ip` cannot be used, because kernels that start together would get the same sockets.
+    """
+    from jupyter_client.connect import ConnectionFileMixin
+
+    numbers = itertools.count(1)
+    write = ConnectionFileMixin.write_connection_file
+
+    def write_with_short_name(manager: ConnectionFileMixin, *arguments: object, **options: object) -> None:
+        if manager.transport == "ipc" and manager.ip.endswith("-ipc"):
+            manager.ip = os.path.join(os.path.dirname(manager.ip), str(next(numbers)))
+        write(manager, *arguments, **options)
+
+    ConnectionFileMixin.write_connection_file = write_with_short_name

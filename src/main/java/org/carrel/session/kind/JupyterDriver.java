@@ -246,6 +246,7 @@ public final class JupyterDriver implements KindDriver {
                 setattr(server, 'notebook_dir' if classic else 'root_dir', root)
                 enter_directory(root, app_directory)
                 c.KernelManager.transport = 'ipc'
+                shorten_kernel_sockets()
                 if not may_use_language_servers():
                     c.LanguageServerManager.setdefault('autodetect', False)
                 warn_about_missing_bytecode()

@@ -51,7 +51,7 @@ class RealWorkloadsTest {
     @BeforeEach
     void open() throws Exception {
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwx--x--x"));
-        directories = Directories.below(temporary.resolve("state"), temporary.resolve("r"));
+        directories = Directories.below(temporary.resolve("state"), runDirectory());
         launcher = ProcessLauncher.ofOneUid(directories);
     }
 
@@ -67,8 +67,13 @@ class RealWorkloadsTest {
         return SessionId.of(random);
     }
 
+    /// Returns the longest directory that a node accepts, because the programs create further sockets in it.
+    private Path runDirectory() {
+        return temporary.resolve("r".repeat(75 - (temporary + "/").length()));
+    }
+
     private Endpoint endpoint() {
-        return new Endpoint.Unix(temporary.resolve("r") + "/" + id + "/s");
+        return new Endpoint.Unix(runDirectory() + "/" + id + "/s");
     }
 
     private Plan start(KindDriver driver, App app) throws Exception {
@@ -161,7 +166,7 @@ class RealWorkloadsTest {
                 .as("R's own directory is gone")
                 .isEmptyDirectory();
         launcher.clean(id, handle);
-        assertThat(temporary.resolve("r")).isEmptyDirectory();
+        assertThat(runDirectory()).isEmptyDirectory();
     }
 
     @Test
@@ -222,7 +227,11 @@ class RealWorkloadsTest {
                 .isFalse();
 
         assertThat(post("/s/" + id + "/api/kernels", "{\"name\":\"ir\"}")).startsWith("HTTP/1.1 201");
-        Await.until("the kernel", () -> launcher.usage(handle).processes() >= 3);
+        Await.until("the kernel's five sockets", () -> {
+            try (Stream<String> sockets = Files.lines(Path.of("/proc/net/unix"))) {
+                return sockets.filter(it -> it.contains(id + "/j/")).count() >= 5;
+            }
+        });
         assertThat(listeningInodes()).doesNotContainAnyElementsOf(socketsOf(handle));
 
         assertThat(post("/s/" + id + "/api/shutdown", "")).startsWith("HTTP/1.1 200");
