@@ -1,4 +1,4 @@
-"""Part of each session's Jupyter configuration (JupyterDriver). It skips slow searches whose results nobody uses."""
+"""Part of each session's Jupyter configuration (JupyterDriver). It skips slow searches and shortens socket paths."""
 
 import glob
 import itertools
