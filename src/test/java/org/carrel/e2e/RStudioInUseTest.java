@@ -177,11 +177,13 @@ class RStudioInUseTest {
                     "R is gone",
                     () -> RStudioServerDouble.sessions("carrel-u-ada").isEmpty());
             upload.getOutputStream().write('d');
-            assertThat(new String(upload.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
-                    .as("a new R answered")
-                    .contains("\"user\":\"carrel-u-ada\"");
+            // Carrel stops the new R as soon as it sees the process, which can be before R has responded.
+            upload.getInputStream().readAllBytes();
         }
         carrel.awaitState("ada", ada.session(), "ended");
+        assertThat(carrel.outputText())
+                .as("the request started a new R")
+                .contains("resumed while Carrel was stopping it session=" + ada.session());
         assertThat(RStudioServerDouble.sessions("carrel-u-ada"))
                 .as("one after " + before)
                 .isEmpty();
