@@ -168,7 +168,9 @@ run_junit() { # $1: number of JVMs, $2: tag expression, $3: classes; then option
     rm -rf "$RESULTS/taken"
     trap 'kill $workers ${checks:-} 2>/dev/null; exit 130' INT TERM
     for jvm in $(seq "$jvms"); do
-        if [ "$jvm" -le "$NODE_JVMS" ]; then lane=NODES; else lane=NO_NODES; fi
+        if [ "$jvm" = 1 ]; then lane=FILLS_MACHINE
+        elif [ "$jvm" -le "$NODE_JVMS" ]; then lane=NODES
+        else lane=BROWSER; fi
         # A Carrel that inherited the runner's variables would warn about unknown settings.
         # shellcheck disable=SC2086  # a list of options
         env -u CARREL_TEST_GITHUB -u CARREL_TEST_SCENARIO_LIMIT -u CARREL_TEST_LOCK "${cluster:-$JDK}/bin/java" \

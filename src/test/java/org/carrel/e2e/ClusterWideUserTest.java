@@ -7,12 +7,14 @@ import java.util.Base64;
 import org.carrel.api.ApiProtocol;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.FillsMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a user who is in no users file is replicated to three nodes automatically.
 @Tag("slow")
 @Needs(Thing.ROOT)
+@FillsMachine
 class ClusterWideUserTest {
     private static final String NETWORK = "127.0.26.";
     private static final int POLICY_VIOLATION = 1008;

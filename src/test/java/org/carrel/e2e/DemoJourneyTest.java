@@ -17,6 +17,7 @@ import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.FillsMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("browser")
 @Tag("slow")
 @Needs({Thing.ROOT, Thing.R, Thing.JUPYTER, Thing.RSYNC, Thing.CHROMIUM})
+@FillsMachine
 class DemoJourneyTest {
     private static final double TIMEOUT_MILLIS = 120_000;
     private static final String JUPYTERLAB = "#jp-main-dock-panel";

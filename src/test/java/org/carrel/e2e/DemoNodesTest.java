@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,14 +19,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.carrel.session.kind.RawRserveClient;
+import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.FillsMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests `carrel demo` run as root, where three processes form one cluster.
 @Tag("slow")
 @Needs(Thing.ROOT)
+@FillsMachine
 class DemoNodesTest {
     private static final Pattern OTHER_NODE_LINE = Pattern.compile("n[23] at http://localhost:(\\d+)/, process (\\d+)");
 
@@ -57,6 +61,17 @@ class DemoNodesTest {
         int second = carrel.port + 1;
         RunningCarrel.await("the second node serves", () -> isLive(second));
         String token = carrel.tokenAt(second, "ada");
+        // A start is refused while a node that has not reported its sessions yet is silent.
+        Await.until("the second node sees three nodes up", Duration.ofMinutes(2), () -> {
+            RawHttp nodes = RawHttp.send(
+                    second, "localhost:" + second, "GET", "/api/v1/nodes", "", "Authorization: Bearer " + token);
+            return carrel.json(nodes.body())
+                            .path("items")
+                            .valueStream()
+                            .filter(node -> node.path("state").asText().equals("up"))
+                            .count()
+                    == 3;
+        });
         String response = RawHttp.send(
                         second,
                         "localhost:" + second,

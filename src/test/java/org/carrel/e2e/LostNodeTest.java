@@ -15,6 +15,7 @@ import org.carrel.e2e.RunningCarrel.CommandResult;
 import org.carrel.peer.membership.MemberProcesses;
 import org.carrel.support.Needs;
 import org.carrel.support.ProgramJar;
+import org.carrel.support.tier.FillsMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// of both. Finally, n2 returns with a wrong clock.
 @Tag("slow")
 @Needs({Needs.Thing.ROOT, Needs.Thing.FAKETIME})
+@FillsMachine
 class LostNodeTest {
     @TempDir
     Path directory;

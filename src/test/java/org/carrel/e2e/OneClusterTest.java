@@ -17,6 +17,7 @@ import org.carrel.cluster.trust.ClusterName;
 import org.carrel.peer.membership.MemberProcesses;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.FillsMachine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /// Tests cluster formation with Carrel processes on loopback addresses, each of which has a copy of the cluster key.
 @Tag("slow")
 @Needs(Needs.Thing.ROOT)
+@FillsMachine
 class OneClusterTest {
     private static final String NET = MemberProcesses.loopbackPrefix();
 

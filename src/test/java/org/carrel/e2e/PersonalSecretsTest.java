@@ -14,6 +14,7 @@ import org.carrel.base.json.Json;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.ProgramJar;
+import org.carrel.support.tier.FillsMachine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// editors.
 @Needs(Needs.Thing.ROOT)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@FillsMachine
 class PersonalSecretsTest {
     private static final String MARK = "sesame-" + System.nanoTime();
     private static final String VALUE = "pa$$word ${X} it's " + MARK;

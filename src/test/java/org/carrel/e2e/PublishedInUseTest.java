@@ -28,6 +28,7 @@ import org.carrel.support.LocalCran;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.TarGz;
+import org.carrel.support.tier.FillsMachine;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 @Needs({Thing.ROOT, Thing.R, Thing.JUPYTER})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FillsMachine
 class PublishedInUseTest {
     private static final int NODES = Integer.getInteger("carrel.nodes", 1);
     private static final int SESSIONS = Integer.getInteger("carrel.sessions", 2);

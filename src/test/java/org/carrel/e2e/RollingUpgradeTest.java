@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.tier.FillsMachine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("slow")
 @Needs(Thing.ROOT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FillsMachine
 class RollingUpgradeTest {
     private static final String NETWORK = "127.0.23.";
     private static final int NODES = Integer.getInteger("carrel.nodes", 2);

@@ -451,8 +451,8 @@ public final class RunningCarrel implements AutoCloseable {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            if (waited.compareTo(timeout) > 0)
-                throw new TimeoutException("waited " + timeout + " for: " + what + recentOutput());
+            if (waited.compareTo(Await.underLoad(timeout)) > 0)
+                throw new TimeoutException("waited " + waited + " for: " + what + recentOutput());
             Thread.sleep(Await.pauseAfter(waited).plusMillis(40));
         }
     }

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.FillsMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests a network that splits in two and heals. No node is removed from the cluster or restarted during the partition.
 @Tag("slow")
 @Needs(Needs.Thing.NAMESPACES)
+@FillsMachine
 class PartitionTest {
     /// The duration of the partition. Carrel promises to tolerate 60 seconds.
     private static final int PARTITION_SECONDS = Integer.getInteger("carrel.cut", 15);

@@ -7,8 +7,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherSession;
@@ -25,10 +28,38 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 public final class TestWorker {
     private static final Path TEST_CLASSES = Path.of("target/test-classes");
 
+    /// The kinds of classes, from the heaviest to the lightest. A worker takes the classes of its own lane first and
+    /// then the lighter ones, because a long class at the end of a run would leave a core idle.
     enum Lane {
-        /// Takes the classes that start real nodes first, because they take the longest.
-        NODES,
-        NO_NODES
+        FILLS_MACHINE("org/carrel/support/tier/FillsMachine;"),
+        /// The fixtures that start real nodes are in the package `e2e`.
+        NODES("org/carrel/e2e/"),
+        BROWSER("com/microsoft/playwright/"),
+        PLAIN("");
+
+        private final String reference;
+
+        Lane(String reference) {
+            this.reference = reference;
+        }
+
+        /// Reads the class file as text, because loading every class would take each worker several seconds.
+        static Lane of(String className) throws IOException {
+            Path file = TEST_CLASSES.resolve(className.replace('.', '/') + ".class");
+            String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+            return Stream.of(values())
+                    .filter(lane -> content.contains(lane.reference))
+                    .findFirst()
+                    .orElseThrow();
+        }
+
+        List<String> select(List<String> classNames) throws IOException {
+            Map<Lane, List<String>> byLane = new EnumMap<>(Lane.class);
+            for (String name : classNames)
+                byLane.computeIfAbsent(of(name), _ -> new ArrayList<>()).add(name);
+            byLane.keySet().removeIf(lane -> lane.compareTo(this) < 0);
+            return byLane.values().stream().flatMap(List::stream).toList();
+        }
     }
 
     private final Path results = Path.of(Objects.requireNonNull(System.getProperty("carrel.results")));
@@ -73,7 +104,7 @@ public final class TestWorker {
         PrintStream output = new PrintStream(log, true, StandardCharsets.UTF_8);
         System.setOut(output);
         System.setErr(output);
-        for (String name : classesFor(lane)) {
+        for (String name : lane.select(selection.classesIn(TEST_CLASSES))) {
             Path marker = taken.resolve(name);
             try {
                 Files.createFile(marker);
@@ -83,24 +114,6 @@ public final class TestWorker {
             runClass(name);
             Files.writeString(marker, "ended");
         }
-    }
-
-    private List<String> classesFor(Lane lane) throws IOException, TestSelection.NoMatchException {
-        List<String> withNodes = new ArrayList<>();
-        List<String> withBrowser = new ArrayList<>();
-        List<String> others = new ArrayList<>();
-        for (String name : selection.classesIn(TEST_CLASSES)) {
-            Path file = TEST_CLASSES.resolve(name.replace('.', '/') + ".class");
-            String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-            // The fixtures that start real nodes are in the package `e2e`.
-            if (content.contains("org/carrel/e2e/")) withNodes.add(name);
-            else if (content.contains("com/microsoft/playwright/")) withBrowser.add(name);
-            else others.add(name);
-        }
-        // A long class at the end of a run would leave a core idle.
-        others.addAll(0, withBrowser);
-        if (lane == Lane.NODES) others.addAll(0, withNodes);
-        return others;
     }
 
     private void runClass(String name) throws IOException {

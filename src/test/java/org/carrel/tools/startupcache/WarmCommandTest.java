@@ -19,6 +19,7 @@ import org.carrel.base.http.client.ServerAddress;
 import org.carrel.main.Features;
 import org.carrel.main.Main;
 import org.carrel.support.ProgramJar;
+import org.carrel.support.tier.FillsMachine;
 import org.carrel.tools.demo.DemoNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the training run that `./carrel build` performs to create the AOT cache.
 @Tag("slow")
+@FillsMachine
 class WarmCommandTest {
     private static final int MAX_BASE_CLASSES = 9_500;
 
