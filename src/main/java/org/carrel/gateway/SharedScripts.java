@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.auth.AuthCookies;
 import org.carrel.base.http.Answer;
-import org.carrel.cluster.claim.Gateways;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
@@ -69,7 +69,7 @@ final class SharedScripts {
 
     /// A load balancer could send the redirected request to a gateway that does not know the address.
     private boolean hasOlderGateway() {
-        return Gateways.includeOlderVersion(parts.views.current());
+        return MinimumVersion.V0_11.isMissedByAGateway(parts.views.current());
     }
 
     /// Modules and workers resolve relative addresses against the target of a redirect, but classic scripts do not.

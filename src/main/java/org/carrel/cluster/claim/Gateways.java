@@ -2,7 +2,6 @@ package org.carrel.cluster.claim;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -12,8 +11,6 @@ import org.carrel.domain.machine.NodeName;
 /// The gateways that respond to this node, which are the candidates for a [ClusterJob].
 /// @param isGateway whether the local node has the gateway role
 public record Gateways(NodeName local, BooleanSupplier isGateway, Views views) {
-    private static final Pattern OLDER_VERSIONS = Pattern.compile("0\\.([0-9]|10)\\..*");
-
     /// Returns the responding gateways, including the local node if it is a gateway.
     public List<NodeName> reachable() {
         return Stream.concat(
@@ -22,14 +19,6 @@ public record Gateways(NodeName local, BooleanSupplier isGateway, Views views) {
                                 .filter(Gateways::isReachableGateway)
                                 .map(OtherNode::name))
                 .toList();
-    }
-
-    /// Returns whether another gateway runs version 0.10.0 or earlier, even if it is not responding.
-    public static boolean includeOlderVersion(View view) {
-        return view.others().values().stream()
-                .flatMap(node -> node.hint().stream())
-                .anyMatch(node -> node.roles().contains("gateway")
-                        && OLDER_VERSIONS.matcher(node.facts().version()).matches());
     }
 
     public static boolean isReachableGateway(OtherNode node) {

@@ -10,6 +10,8 @@ import org.carrel.domain.machine.NodeName;
 /// A version that every node must run before a feature may do something that older nodes would misunderstand.
 /// Features ask here, and do not compare version numbers themselves.
 public enum MinimumVersion {
+    V0_3(3),
+    V0_8(8),
     V0_11(11),
     V0_18(18);
 

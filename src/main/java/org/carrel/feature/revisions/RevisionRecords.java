@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.api.RevisionStatus;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeId;
@@ -19,8 +19,6 @@ import org.carrel.web.rest.ActiveRevisions;
 
 /// Reads and writes this feature's records in the replicated store.
 final class RevisionRecords implements ActiveRevisions {
-    private static final Pattern VERSION_WITHOUT_REVISIONS = Pattern.compile("0\\.[0-7]\\..*");
-
     private final String cluster;
     private final NodeId self;
     private final NodeName name;
@@ -103,7 +101,7 @@ final class RevisionRecords implements ActiveRevisions {
                 .map(it -> it.facts().version())
                 .filter(version ->
                         view.nodes().stream().noneMatch(own -> own.version().equals(version)))
-                .filter(VERSION_WITHOUT_REVISIONS.asMatchPredicate())
+                .filter(version -> !MinimumVersion.V0_8.isMetBy(version))
                 .isPresent();
         return isOld ? RevisionStatus.UNSUPPORTED : RevisionStatus.PENDING;
     }

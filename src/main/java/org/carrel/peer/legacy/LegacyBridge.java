@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.view.MinimumVersion;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,7 @@ public final class LegacyBridge implements AutoCloseable {
     /// Returns whether a Carrel version is too old to read the current format of the state directory.
     /// @param version the version as `--version` prints it
     public static boolean predatesStore(String version) {
-        return version.matches("0\\.[12]\\..*");
+        return !MinimumVersion.V0_3.isMetBy(version);
     }
 
     @Override

@@ -3,14 +3,13 @@ package org.carrel.server.lifecycle;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.carrel.cluster.view.MinimumVersion;
 
 /// Decides which environment variables the new process of a hot restart gets.
 public final class SuccessorEnvironment {
     /// Leaves out the variables of clients and of sessions, such as `CARREL_TOKEN_FILE`.
     private static final Pattern SETTING =
             Pattern.compile("CARREL_(?!(TOKEN|URL|SESSION)(_|$)).*|XDG_.*|NOTIFY_SOCKET");
-
-    private static final Pattern UP_TO_0_10 = Pattern.compile("0\\.(\\d|10)\\.");
 
     private SuccessorEnvironment() {}
 
@@ -31,7 +30,6 @@ public final class SuccessorEnvironment {
         // The new version's launcher script selects its own JDK.
         if (name.startsWith("CARREL_JAVA") || name.startsWith("CARREL_MAVEN")) return true;
         // Older versions do not report these settings, but a reload of the service has the service's variables.
-        return name.startsWith("CARREL_SESSIONS_")
-                && UP_TO_0_10.matcher(runningVersion).lookingAt();
+        return name.startsWith("CARREL_SESSIONS_") && !MinimumVersion.V0_11.isMetBy(runningVersion);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.carrel.cluster.claim.Gateways;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.app.AppId;
@@ -68,7 +68,7 @@ public final class DocumentDirectory implements Documents {
         Result result = open(reader, item.get(), name);
         // A load balancer may send the reader's next request to an old gateway, which can only reach a session.
         return result instanceof Opened
-                        && Gateways.includeOlderVersion(parts.views().current())
+                        && MinimumVersion.V0_11.isMissedByAGateway(parts.views().current())
                 ? new NeedsSession()
                 : result;
     }

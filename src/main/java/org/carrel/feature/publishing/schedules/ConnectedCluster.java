@@ -6,6 +6,7 @@ import java.util.List;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.content.SharedContent;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunResult;
@@ -22,7 +23,7 @@ record ConnectedCluster(Gateways membership, Nodes nodes, BuildNodes buildNodes,
 
     @Override
     public boolean hasOlderGateway() {
-        return Gateways.includeOlderVersion(membership.views().current());
+        return MinimumVersion.V0_11.isMissedByAGateway(membership.views().current());
     }
 
     @Override

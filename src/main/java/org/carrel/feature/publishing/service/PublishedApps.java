@@ -23,6 +23,7 @@ import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.content.SharedContent;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Published;
@@ -453,7 +454,7 @@ public record PublishedApps(
         View cluster = shared.others().view();
         if (!Gateways.knowsAllRoles(cluster))
             throw new PublishRefusal(503, "a node is still joining; write the pin again in a moment");
-        if (Gateways.includeOlderVersion(cluster))
+        if (MinimumVersion.V0_11.isMissedByAGateway(cluster))
             throw new PublishRefusal(
                     403,
                     "in path mode, the key of published content cannot write pins while a gateway runs"
