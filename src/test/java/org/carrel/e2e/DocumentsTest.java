@@ -156,6 +156,7 @@ class DocumentsTest {
         String id = started.get("id").asText();
         String session = "/api/v1/sessions/" + id;
         assertThat(started.get("url").asText()).isEqualTo("http://" + id + ".localhost:" + carrel.port + "/");
+        assertThat(started.required("appOwners").toString()).isEqualTo("[\"ada\"]");
         assertThat(carrel.get("ada", "/api/v1/apps/rains").get("documentId").asText())
                 .isEqualTo(id);
         assertThat(carrel.send("ada", "GET", session + "/events", "").body()).contains("\"stage\":\"ready\"");

@@ -2,6 +2,7 @@ package org.carrel.session.access;
 
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.List;
 import org.carrel.base.http.ServedTree;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
@@ -25,6 +26,9 @@ public interface Document {
     int version();
 
     Instant published();
+
+    /// Returns the names of the owners in alphabetical order.
+    List<String> ownerNames();
 
     /// @param reader a user, or `Unnamed.ANYBODY`
     boolean admits(Principal reader);

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import org.carrel.api.ApiProtocol;
@@ -50,6 +51,7 @@ public final class DocumentSessions {
             String state,
             String url,
             Instant since,
+            List<String> appOwners,
             int version,
             @Nullable Instant endedAt) {}
 
@@ -118,6 +120,7 @@ public final class DocumentSessions {
                 ended.isPresent() ? "ended" : "ready",
                 mapper.addresses().get().addressOfDocument(document.id(), portal.scheme(), portal.authority()),
                 document.published(),
+                document.ownerNames(),
                 document.version(),
                 ended.orElse(null));
     }

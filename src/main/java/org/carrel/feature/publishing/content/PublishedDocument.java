@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.content;
 
 import java.net.InetAddress;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.http.ServedTree;
@@ -11,6 +12,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Output;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -105,6 +107,11 @@ record PublishedDocument(
     @Override
     public AppId app() {
         return item.app().app();
+    }
+
+    @Override
+    public List<String> ownerNames() {
+        return item.app().owners().stream().map(UserId::value).sorted().toList();
     }
 
     @Override
