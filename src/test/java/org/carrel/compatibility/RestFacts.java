@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.Map;
 
-/// Collects the REST API's operations, parameters and fields from its OpenAPI description. References are expanded,
-/// because schemas are named after Java classes, which may be renamed.
+/// Collects the operations, parameters, fields and schema names of the REST API from its OpenAPI description.
+/// Schemas are named after Java classes, and generated clients name their own classes after the schemas.
 final class RestFacts {
     private static final String PROBLEM = "application/problem+json";
 
@@ -21,6 +21,8 @@ final class RestFacts {
         for (Map.Entry<String, JsonNode> path : openApi.path("paths").properties())
             for (Map.Entry<String, JsonNode> method : path.getValue().properties())
                 rest.addOperation(method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(), method.getValue());
+        for (Map.Entry<String, JsonNode> schema :
+                openApi.at("/components/schemas").properties()) rest.facts.add("schemas", schema.getKey());
         return rest.facts;
     }
 

@@ -109,6 +109,14 @@ class OpenApiTest {
     }
 
     @Test
+    void the_schema_names_of_0_10_0_describe_the_same_fields_as_their_successors() {
+        JsonNode schemas = document.at("/components/schemas");
+        assertThat(schemas.required("ReportAddress")).isEqualTo(schemas.required("EmailInfo"));
+        assertThat(schemas.required("ReportAddressRequest")).isEqualTo(schemas.required("AddressRequest"));
+        assertThat(schemas.required("ReportAddressConfirmation")).isEqualTo(schemas.required("AddressConfirmation"));
+    }
+
+    @Test
     void every_reference_resolves() {
         for (String reference : document.findValuesAsText("$ref"))
             assertThat(document.at(reference.substring(1)).isMissingNode())

@@ -48,21 +48,36 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
 
     record AddressConfirmation(@Nullable String code) {}
 
+    /// These three records only keep the schema names of 0.10.0, which generated clients use as class names.
+    /// Each has the same fields as its counterpart above.
+    record ReportAddress(
+            @Nullable String address,
+            boolean confirmed,
+            boolean canSend,
+            boolean canReset,
+            @Nullable String resetAddress,
+            @Nullable String replacedAddress) {}
+
+    record ReportAddressRequest(@Nullable String address) {}
+
+    record ReportAddressConfirmation(@Nullable String code) {}
+
     public List<Route> routes() {
         return List.of(
-                showRoute(REPORT_ADDRESS, "showReportAddress"),
+                showRoute(REPORT_ADDRESS, "showReportAddress", ReportAddress.class),
                 Route.post(
                                 REPORT_ADDRESS,
                                 "requestReportAddress",
                                 "Send a confirmation link to an address for notifications")
                         .requires(AccessRule.USE)
-                        .requestBody(AddressRequest.class)
+                        .requestBody(ReportAddressRequest.class)
                         .answersNoContent("the link was sent")
                         .fails(409, CANNOT_SEND)
                         .fails(503, NOT_SENT)
                         .handledBy(this::requestWithoutPassword),
-                confirmRoute(REPORT_ADDRESS, "confirmReportAddress"),
-                showRoute(EMAIL, "showEmail"),
+                confirmRoute(
+                        REPORT_ADDRESS, "confirmReportAddress", ReportAddressConfirmation.class, ReportAddress.class),
+                showRoute(EMAIL, "showEmail", EmailInfo.class),
                 Route.post(EMAIL, "setEmail", "Confirm your current email address, or send a link to a new one")
                         .requires(AccessRule.PASSWORD)
                         .requestBody(AddressRequest.class)
@@ -70,7 +85,7 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
                         .fails(409, CANNOT_SEND)
                         .fails(503, NOT_SENT)
                         .handledBy(this::set),
-                confirmRoute(EMAIL, "confirmEmail"),
+                confirmRoute(EMAIL, "confirmEmail", AddressConfirmation.class, EmailInfo.class),
                 Route.delete(EMAIL, "removeEmail", "Remove your confirmed email address")
                         .requires(AccessRule.PASSWORD)
                         .answersNoContent(
@@ -78,18 +93,19 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
                         .handledBy(this::remove));
     }
 
-    private Route showRoute(String path, String id) {
+    private Route showRoute(String path, String id, Class<? extends Record> response) {
         return Route.get(path, id, "Get your email address")
                 .requires(AccessRule.USE)
-                .answers(200, EmailInfo.class, "the address, if you have one")
+                .answers(200, response, "the address, if you have one")
                 .handledBy(this::show);
     }
 
-    private Route confirmRoute(String path, String id) {
+    private Route confirmRoute(
+            String path, String id, Class<? extends Record> request, Class<? extends Record> response) {
         return Route.post(path + "/confirmation", id, "Confirm a new address with the code from the link")
                 .requires(AccessRule.USE)
-                .requestBody(AddressConfirmation.class)
-                .answers(200, EmailInfo.class, "the new address")
+                .requestBody(request)
+                .answers(200, response, "the new address")
                 .handledBy(this::confirm);
     }
 
