@@ -165,9 +165,13 @@ sub descend {
 
 # ---- reading
 
+# Returns a link's target, or an empty list for any other entry.
+sub link_target { return grep { defined } readlink $_[0] }
+
 sub describe {
-  my @stat = lstat enter_parent($_[0]) or fail();
-  send_entry($_[1] // $_[0], \@stat);
+  my $name = enter_parent($_[0]);
+  my @stat = lstat $name or fail();
+  send_entry($_[1] // $_[0], \@stat, undef, link_target($name));
   return;
 }
 
@@ -284,7 +288,7 @@ sub send_tree {
   if (S_ISREG($stat->[2])) {
     return if send_file($name, $path);
   } elsif (!S_ISDIR($stat->[2])) {
-    return send_entry($path, $stat);
+    return send_entry($path, $stat, undef, link_target($name));
   } elsif (length($path) + 256 <= $MAX_PATH_BYTES && POSIX::access($name, POSIX::R_OK | POSIX::X_OK)) {
     send_entry($path, $stat);
     return if descend($name, 0, sub { send_tree("$path/", @_) });
@@ -410,41 +414,61 @@ sub write_file {
   return;
 }
 
-# Returns whether a file was added. Nothing is added below a name that is taken by something other than a folder.
-sub add_entry {
-  my ($folder, $type, undef, $modified, $is_executable, $path) = @_;
-  my @names = start_path($path);
-  my $name = $type eq 'FILE' ? pop @names : undef;
-  chdir $folder or fail();
-  my $has_parent = eval { create_and_enter(@names); 1 };
-  die $@ if !$has_parent && $@ ne "WRONG_TYPE\n";
-  return if !defined $name;
-  if (!$has_parent || lstat $name) {
-    1 until (receive_frame())[0] eq 'Z';
-    return;
-  }
+sub add_file {
+  my ($name, $modified, $is_executable) = @_;
   my $file = receive_file(new_file_mode($is_executable));
   utime time, $modified, $file;
   my $was_added = name_file($file, $name) or $!{EEXIST} or fail();
   discard_temporary();
-  mark_folder_changed();
   return $was_added;
 }
 
+sub add_link {
+  my ($name, $target) = @_;
+  fail('OVER_QUOTA') if ($remaining_bytes -= length $target) < 0;
+  my $was_added = symlink($target, $name) or $!{EEXIST} or fail();
+  return $was_added;
+}
+
+# Returns 'folder' for a folder. A file or link is 'added', 'exists' already, or is 'blocked' because an entry of
+# another type has its name or the name of one of its folders.
+sub add_entry {
+  my ($folder, $type, undef, $modified, $is_executable, $path, $target) = @_;
+  my @names = start_path($path);
+  my $name = $type eq 'FOLDER' ? undef : pop @names;
+  chdir $folder or fail();
+  my $has_parent = eval { create_and_enter(@names); 1 };
+  die $@ if !$has_parent && $@ ne "WRONG_TYPE\n";
+  return 'folder' if !defined $name;
+  my @old = $has_parent ? lstat $name : ();
+  if (!$has_parent || @old) {
+    if ($type eq 'FILE') { 1 until (receive_frame())[0] eq 'Z' }
+    my $has_same_type = @old && ($type eq 'FILE' ? S_ISREG($old[2]) : S_ISLNK($old[2]));
+    return $has_same_type ? 'exists' : 'blocked';
+  }
+  my $was_added = $type eq 'FILE' ? add_file($name, $modified, $is_executable) : add_link($name, $target);
+  mark_folder_changed();
+  return $was_added ? 'added' : 'exists';
+}
+
+# Carrel 0.17.0 neither sends $is_extended nor expects the frame with the blocked entries.
 sub add_tree {
-  my ($path, $allowed_bytes) = @_;
+  my ($path, $allowed_bytes, $is_extended) = @_;
   fail('OVER_QUOTA') if ($remaining_bytes = $allowed_bytes) <= 0;
   create_and_enter(start_path($path));
   my $folder = open_folder('.') or fail();
-  my ($added, @kept) = (0);
-  send_frame('R');
+  my ($added, $blocked_count, @kept, @blocked) = (0, 0);
+  send_frame('R', $is_extended ? 'extended' : ());
   while (my ($type, $entry) = receive_frame()) {
     last if $type eq 'Z';
     my @fields = split /\0/, $entry, -1;
-    if (add_entry($folder, @fields)) { $added++ }
-    elsif ($fields[0] eq 'FILE' && @kept < $MAX_KEPT_NAMES) { push @kept, $fields[4] }
+    my $outcome = add_entry($folder, @fields);
+    if ($outcome eq 'added') { $added++ }
+    elsif ($outcome ne 'folder' && @kept < $MAX_KEPT_NAMES) { push @kept, $fields[4] }
+    push @blocked, $fields[4] if $outcome eq 'blocked' && ++$blocked_count <= $MAX_KEPT_NAMES;
     progress();
   }
+  send_frame('R', $blocked_count, @blocked) if $is_extended;
   return ($added, @kept);
 }
 

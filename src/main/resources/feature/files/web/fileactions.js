@@ -107,9 +107,18 @@ function pickDestination(title, verb, source, all) {
  */
 async function create(route, { name, path, folder }, to, note) {
   const created = await (await post(url(route, { path, folder, to: to.path, "to-folder": to.folder }))).json();
-  if (created.skippedCount > 0) note(n("files.left-out", created.skippedCount, { name: printable(name) }));
-  for (const entry of created.skipped) note(t("files.note", { name: printable(entry.name), text: t(`files.skipped.${entry.reason}`) }));
+  noteSkipped(created, n("files.left-out", created.skippedCount, { name: printable(name) }), note);
   return created;
+}
+
+/**
+ * @param {{ skippedCount: number, skipped: { name: string, reason: string }[] }} result
+ * @param {string} summary
+ * @param {(text: string) => void} note
+ */
+function noteSkipped({ skippedCount, skipped }, summary, note) {
+  if (skippedCount > 0) note(summary);
+  for (const entry of skipped) note(t("files.note", { name: printable(entry.name), text: t(`files.skipped.${entry.reason}`) }));
 }
 
 /** @param {Row[]} rows */
@@ -122,7 +131,12 @@ export async function deleteAll(rows) {
 /** @param {Row[]} rows */
 export function restore(rows) {
   const restoreOne = async (/** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
-    const kept = (await restoreVersion(row)).headers.get("X-Carrel-Kept");
+    const response = await restoreVersion(row);
+    if (response.status === 200) {
+      const result = await response.json();
+      noteSkipped(result, n("files.not-restored", result.skippedCount, { name: printable(row.name) }), note);
+    }
+    const kept = response.headers.get("X-Carrel-Kept");
     if (kept) note(t("files.kept", { name: printable(row.name), kept: printable(decodeURIComponent(kept)) }));
   };
   const hint = rows.some(({ type }) => type === "folder") ? ` ${t("files.restored-folder")}` : "";

@@ -103,7 +103,7 @@ function singleActions(row, { isWritable, groupFolders, act }) {
  * @return {import("./table.js").BulkAction[]}
  */
 function sharedActions({ view, isWritable, groupFolders, act }) {
-  if (view.version || view.deleted) return [{ label: t("files.restore"), applies: (row) => hasContent(row) && row.change !== "none", run: (rows) => act((it) => it.restore(rows)) }];
+  if (view.version || view.deleted) return [{ label: t("files.restore"), applies: (row) => row.type !== "other" && row.change !== "none", run: (rows) => act((it) => it.restore(rows)) }];
   const copy = { label: t("files.copy"), applies: hasContent, run: (/** @type {Row[]} */ rows) => act((it) => it.copy(rows, groupFolders)) };
   if (!isWritable) return [copy];
   return [

@@ -46,7 +46,7 @@ public final class FakeAccountFiles implements AccountFiles, FileManager {
 
     @Override
     public Added addTree(AccountId account, HomePath folder, FileEntries entries) {
-        return new Added(0, 0);
+        return new Added(0, 0, List.of());
     }
 
     @Override
@@ -84,8 +84,8 @@ public final class FakeAccountFiles implements AccountFiles, FileManager {
     }
 
     @Override
-    public Optional<HomePath> restore(AccountId account, HomePath path, FileSource.Snapshot version) {
-        return Optional.empty();
+    public Restored restore(AccountId account, HomePath path, FileSource.Snapshot version) {
+        return new Restored(new Created(path, 1, 0, List.of()), Optional.empty());
     }
 
     @Override

@@ -33,8 +33,20 @@ public interface AccountFiles {
     /// @param silent the nodes that did not respond, which may have further versions
     record Versions(List<Version> items, List<String> silent) {}
 
-    /// @param kept the number of files that were not added, because their name was taken
-    record Added(long files, long kept) {}
+    /// An entry of a tree that was left out.
+    record Skipped(String name, Cause cause) {
+        public enum Cause {
+            LINK,
+            UNREADABLE,
+            INVALID_NAME,
+            DUPLICATE
+        }
+    }
+
+    /// The result of copying a tree. The caller must show the skipped entries, or fail.
+    /// @param files the number of files and links that were added
+    /// @param skipped the first few of the `skippedCount` entries
+    record Added(long files, long skippedCount, List<Skipped> skipped) {}
 
     /// Produces the content of a file.
     @FunctionalInterface
@@ -67,6 +79,7 @@ public interface AccountFiles {
             throws IOException, InterruptedException;
 
     /// Creates the folder if necessary, and adds the files and folders that it lacks. Other types are skipped.
+    /// So is a file if an entry of another type has its name or the name of one of its folders.
     Added addTree(AccountId account, HomePath folder, FileEntries entries) throws IOException, InterruptedException;
 
     /// Creates a folder and its parents. Fails if the name is taken.

@@ -1,8 +1,11 @@
 package org.carrel.feature.files.service;
 
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -65,25 +68,19 @@ public final class ClusterFileManager implements FileManager {
     private Created copyFolder(Place source, Place into) throws IOException, InterruptedException {
         long remainingBytes = filesAt(into).remainingBytes(into.account());
         TreeSize size = new TreeSize();
-        SkippedEntries skipped = new SkippedEntries();
         try (FileTree tree = filesAt(source).readTree(source.account(), source.path(), FileSource.HOME)) {
-            return createFolder(into, source.path().name(), skipped, () -> {
+            return createFolder(into, source.path().name(), new SkippedEntries(), () -> {
                 Optional<FileEntries.Item> item = tree.next();
-                if (item.isPresent()) count(item.get().entry(), size, skipped);
+                if (item.isPresent()) count(item.get().entry(), size);
                 size.requireAtMost(remainingBytes);
                 return item;
             });
         }
     }
 
-    private static void count(FileEntry entry, TreeSize size, SkippedEntries skipped) throws FileFailure {
+    private static void count(FileEntry entry, TreeSize size) throws FileFailure {
         if (entry.type() == FileEntry.Type.FOLDER) size.addFolder();
         else size.addFile(entry.bytes());
-        switch (entry.type()) {
-            case FILE, FOLDER -> {}
-            case LINK -> skipped.add(entry.path().value(), Skipped.Cause.LINK);
-            case OTHER, UNREADABLE -> skipped.add(entry.path().value(), Skipped.Cause.UNREADABLE);
-        }
     }
 
     @Override
@@ -107,9 +104,8 @@ public final class ClusterFileManager implements FileManager {
         FreeName free = FreeName.ofFolder(parent.path(), name);
         HomePath incomplete = free.claim("incomplete", path -> files.createFolder(account, path));
         try {
-            AccountFiles.Added added =
-                    files.addTree(account, Access.RESTORE, incomplete, entries, skipped::nameDuplicate);
-            return skipped.result(free.claim("", path -> files.rename(account, incomplete, path)), added);
+            AccountFiles.Added added = files.addTree(account, TreeWriter.Mode.NEW_FOLDER, incomplete, entries, skipped);
+            return new Created(free.claim("", path -> files.rename(account, incomplete, path)), added);
         } catch (IOException | InterruptedException | RuntimeException failed) {
             undo(account, incomplete, it -> files.delete(account, it));
             throw failed;
@@ -133,14 +129,36 @@ public final class ClusterFileManager implements FileManager {
     }
 
     @Override
-    public Optional<HomePath> restore(AccountId account, HomePath path, FileSource.Snapshot version)
+    public Restored restore(AccountId account, HomePath path, FileSource.Snapshot version)
             throws IOException, InterruptedException {
         FileEntry entry = homes.describe(account, path, version);
-        if (entry.type() != FileEntry.Type.FOLDER) return restoreFile(account, entry, version);
-        try (FileTree tree = homes.readTree(account, path, version)) {
-            homes.addTree(account, Access.RESTORE, path, tree, _ -> {});
-            return Optional.empty();
+        return switch (entry.type()) {
+            case FOLDER -> new Restored(new Created(path, restoreFolder(account, path, version)), Optional.empty());
+            case LINK -> new Restored(new Created(path, restoreLink(account, entry, version)), Optional.empty());
+            case FILE, OTHER, UNREADABLE ->
+                new Restored(new Created(path, 1, 0, List.of()), restoreFile(account, entry, version));
+        };
+    }
+
+    private AccountFiles.Added restoreFolder(AccountId account, HomePath folder, FileSource.Snapshot version)
+            throws IOException, InterruptedException {
+        try (FileTree tree = homes.readTree(account, folder, version)) {
+            return homes.addTree(account, TreeWriter.Mode.RESTORE, folder, tree, new SkippedEntries());
         }
+    }
+
+    private AccountFiles.Added restoreLink(AccountId account, FileEntry entry, FileSource.Snapshot version)
+            throws IOException, InterruptedException {
+        HomePath path = entry.path();
+        Deque<FileEntries.Item> unsent = new ArrayDeque<>();
+        unsent.add(new FileEntries.Item(
+                entry.withPath(new HomePath(path.name())),
+                new ByteArrayInputStream(homes.linkTarget(account, path, version))));
+        FileEntries link = () -> Optional.ofNullable(unsent.poll());
+        AccountFiles.Added added =
+                homes.addTree(account, TreeWriter.Mode.RESTORE, path.parent(), link, new SkippedEntries());
+        if (added.files() == 0 && added.skippedCount() == 0) throw new FileFailure(Reason.EXISTS);
+        return added;
     }
 
     /// The current file is renamed, not copied, so it also keeps what a session writes in the meantime.

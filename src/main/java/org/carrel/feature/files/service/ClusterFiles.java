@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.carrel.cluster.Nodes;
 import org.carrel.domain.Require;
@@ -32,7 +31,6 @@ import org.carrel.launch.storage.FileWorkers.Access;
 /// Translates the operations of [AccountFiles] into requests to a worker.
 public final class ClusterFiles implements AccountFiles {
     private static final Duration VERSIONS_TIMEOUT = Duration.ofSeconds(15);
-    private static final int MAX_KEPT_NAMES = 10;
     private static final String AFTER_FOLDER = "d";
     private static final String AFTER_FILE = "f";
 
@@ -130,6 +128,13 @@ public final class ClusterFiles implements AccountFiles {
         }
     }
 
+    /// Returns no bytes if the target is unknown.
+    byte[] linkTarget(AccountId account, HomePath link, FileSource source) throws IOException, InterruptedException {
+        try (WorkerConnection worker = listingRouter().open(account, source)) {
+            return worker.request("describe", link).expect(Frame.ENTRY).linkTarget();
+        }
+    }
+
     @Override
     public InputStream read(AccountId account, HomePath file, FileSource source)
             throws IOException, InterruptedException {
@@ -193,33 +198,17 @@ public final class ClusterFiles implements AccountFiles {
     @Override
     public AccountFiles.Added addTree(AccountId account, HomePath folder, FileEntries entries)
             throws IOException, InterruptedException {
-        return addTree(account, Access.CHANGE, folder, entries, _ -> {});
+        return addTree(account, TreeWriter.Mode.MERGE, folder, entries, new SkippedEntries());
     }
 
-    /// @param onKept receives the first few paths that were taken
+    /// @param skipped may also receive entries from the source
     AccountFiles.Added addTree(
-            AccountId account, Access access, HomePath folder, FileEntries entries, Consumer<HomePath> onKept)
+            AccountId account, TreeWriter.Mode mode, HomePath folder, FileEntries entries, SkippedEntries skipped)
             throws IOException, InterruptedException {
         long remainingBytes = remainingBytes(account);
-        WorkerConnection worker = router().open(account, access);
+        WorkerConnection worker = router().open(account, mode.access());
         try (worker) {
-            worker.request("add", folder, remainingBytes).expect(Frame.RESULT);
-            long files = 0;
-            for (var next = entries.next(); next.isPresent(); next = entries.next()) {
-                FileEntry entry = next.get().entry();
-                Require.require(!entry.path().isRoot(), "an entry of a tree needs a name");
-                boolean isFile = entry.type() == FileEntry.Type.FILE;
-                if (isFile || entry.type() == FileEntry.Type.FOLDER) worker.send(Frame.of(entry));
-                if (isFile) {
-                    worker.sendFile(next.get().content()::transferTo);
-                    files++;
-                }
-            }
-            worker.send(Frame.of(Frame.END));
-            Frame result = worker.receive().expect(Frame.RESULT);
-            long added = Math.min(files, result.count(0));
-            for (int i = 1; i <= MAX_KEPT_NAMES && result.hasField(i); i++) onKept.accept(result.path(i));
-            return new AccountFiles.Added(added, files - added);
+            return new TreeWriter(worker, mode, skipped).write(folder, remainingBytes, entries);
         } finally {
             limits.get().changed(account, worker.sentDataBytes());
         }

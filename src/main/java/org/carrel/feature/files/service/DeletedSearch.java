@@ -110,7 +110,7 @@ final class DeletedSearch {
     }
 
     private void addDeleted(HomePath folder, FileEntry entry, Instant at) {
-        if (entry.type() == FileEntry.Type.FILE || entry.type() == FileEntry.Type.FOLDER)
+        if (entry.type() != FileEntry.Type.OTHER)
             withinLimits(folder, entry).ifPresent(path -> found.add(new Found(entry.withPath(path), at)));
     }
 

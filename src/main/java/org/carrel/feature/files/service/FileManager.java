@@ -16,19 +16,16 @@ public interface FileManager {
     /// A path in the account's home, or in a group folder that is used with the account's rights.
     record Place(AccountId account, Optional<GroupFolder> folder, HomePath path) {}
 
-    /// An entry that was not copied or unpacked.
-    record Skipped(String name, Cause cause) {
-        public enum Cause {
-            LINK,
-            UNREADABLE,
-            INVALID_NAME,
-            DUPLICATE
+    /// @param path the new file or folder, which has a number in its name if the name was taken
+    /// @param skipped the first few of the `skippedCount` entries
+    record Created(HomePath path, long files, long skippedCount, List<AccountFiles.Skipped> skipped) {
+        Created(HomePath path, AccountFiles.Added added) {
+            this(path, added.files(), added.skippedCount(), added.skipped());
         }
     }
 
-    /// @param path the new file or folder, which has a number in its name if the name was taken
-    /// @param skipped the first few of the `skippedCount` entries
-    record Created(HomePath path, long files, long skippedCount, List<Skipped> skipped) {}
+    /// @param kept the new path of the file that was replaced, if there was one
+    record Restored(Created created, Optional<HomePath> kept) {}
 
     /// @param items the newest version of each entry, whose path is relative to the home
     /// @param isComplete false if some folders were not searched
@@ -44,9 +41,8 @@ public interface FileManager {
     /// @param language the user's language, from which the encoding of names that are not UTF-8 is guessed
     Created unpack(Place archive, Place intoFolder, Locale language) throws IOException, InterruptedException;
 
-    /// Brings back an earlier version of a file, or adds the files that a folder has lost since that version.
-    /// @return the new path of the file that was replaced, if there was one
-    Optional<HomePath> restore(AccountId account, HomePath path, FileSource.Snapshot version)
+    /// Brings back an earlier version of a file, a missing link, or the files and links that a folder has lost.
+    Restored restore(AccountId account, HomePath path, FileSource.Snapshot version)
             throws IOException, InterruptedException;
 
     /// Lists the entries below a folder that are in a snapshot, but no longer in the home.

@@ -20,7 +20,7 @@ record Frame(int type, byte[] payload) {
 
     /// The name of the operation, and its arguments.
     static final int REQUEST = 'Q';
-    /// The type, size, time, executable flag and path of an entry.
+    /// The type, size, time, executable flag and path of an entry, and then the target if the entry is a link.
     static final int ENTRY = 'E';
     static final int DATA = 'D';
     /// Completes a file or tree that is sent to the worker. Without this frame, the worker discards the file.
@@ -31,6 +31,7 @@ record Frame(int type, byte[] payload) {
     /// The name of a `FileFailure.Reason`.
     static final int FAILURE = 'X';
 
+    private static final int TARGET_FIELD = 5;
     private static final long MAX_EPOCH_SECOND =
             Instant.parse("9999-01-01T00:00:00Z").getEpochSecond();
 
@@ -54,6 +55,13 @@ record Frame(int type, byte[] payload) {
                 entry.modified().getEpochSecond(),
                 entry.isExecutable(),
                 entry.path());
+    }
+
+    static Frame ofLink(FileEntry entry, byte[] target) {
+        return of(
+                ENTRY,
+                new String(of(entry).payload(), StandardCharsets.ISO_8859_1),
+                new String(target, StandardCharsets.ISO_8859_1));
     }
 
     /// @throws FileFailure if the frame reports a failure, or is invalid or incomplete
@@ -99,6 +107,18 @@ record Frame(int type, byte[] payload) {
         } catch (IllegalArgumentException _) {
             throw invalid();
         }
+    }
+
+    /// Returns the target of a link, or no bytes if the worker is too old to send it.
+    byte[] linkTarget() throws FileFailure {
+        if (!hasField(TARGET_FIELD)) return new byte[0];
+        byte[] target = field(TARGET_FIELD).getBytes(StandardCharsets.ISO_8859_1);
+        if (target.length > HomePath.MAX_BYTES) throw invalid();
+        return target;
+    }
+
+    boolean consistsOf(String word) {
+        return new String(payload, StandardCharsets.ISO_8859_1).equals(word);
     }
 
     HomePath path(int index) throws FileFailure {

@@ -1,5 +1,6 @@
 package org.carrel.feature.files.service;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,7 +30,9 @@ final class ReceivedTree implements FileTree {
         if (hasEnded) return Optional.empty();
         FileEntry entry = frame.entry();
         if (entry.path().isRoot()) throw Frame.invalid();
-        content = new ReceivedContent(worker, entry, () -> {});
+        content = entry.type() == FileEntry.Type.LINK
+                ? new ByteArrayInputStream(frame.linkTarget())
+                : new ReceivedContent(worker, entry, () -> {});
         return Optional.of(new FileEntries.Item(entry, content));
     }
 

@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.carrel.domain.Excerpts;
 import org.carrel.feature.files.api.AccountFiles;
-import org.carrel.feature.files.api.HomePath;
-import org.carrel.feature.files.service.FileManager.Skipped;
+import org.carrel.feature.files.api.AccountFiles.Skipped;
+import org.carrel.feature.files.api.FileFailure;
 
 /// Counts the entries that one operation leaves out, and keeps the first names.
 final class SkippedEntries {
     private static final int MAX_LISTED = 100;
     private static final int MAX_NAME_CHARS = 300;
+    private static final int MAX_NAMES_IN_FRAME = 10;
 
     private final List<Skipped> listed = new ArrayList<>();
     private long count;
@@ -20,16 +21,18 @@ final class SkippedEntries {
         list(name, cause);
     }
 
-    /// The worker counts the duplicates, and names only some of them.
-    void nameDuplicate(HomePath path) {
-        list(path.value(), Skipped.Cause.DUPLICATE);
+    /// @param names a worker's result, in which only the first few paths follow a number
+    void addDuplicates(long duplicates, Frame names) throws FileFailure {
+        count += duplicates;
+        for (int i = 1; i <= MAX_NAMES_IN_FRAME && names.hasField(i); i++)
+            list(names.path(i).value(), Skipped.Cause.DUPLICATE);
     }
 
     private void list(String name, Skipped.Cause cause) {
         if (listed.size() < MAX_LISTED) listed.add(new Skipped(Excerpts.printable(name, MAX_NAME_CHARS), cause));
     }
 
-    FileManager.Created result(HomePath created, AccountFiles.Added added) {
-        return new FileManager.Created(created, added.files(), count + added.kept(), List.copyOf(listed));
+    AccountFiles.Added result(long addedFiles) {
+        return new AccountFiles.Added(addedFiles, count, List.copyOf(listed));
     }
 }

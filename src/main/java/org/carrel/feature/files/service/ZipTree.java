@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.Digests;
 import org.carrel.domain.text.Message;
+import org.carrel.feature.files.api.AccountFiles.Skipped;
 import org.carrel.feature.files.api.FileEntries;
 import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileFailure.Reason;
 import org.carrel.feature.files.api.HomePath;
-import org.carrel.feature.files.service.FileManager.Skipped;
 
 /// Decides what is unpacked from a ZIP archive. The whole directory is checked before anything is written.
 final class ZipTree {

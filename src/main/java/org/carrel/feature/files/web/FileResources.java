@@ -113,6 +113,7 @@ public record FileResources(
                                         FILES + "/restore",
                                         "restoreFile",
                                         "Restore a file, or a folder's missing files"))
+                                .answers(200, CreatedFiles.class, "some entries could not be restored")
                                 .parameter("version", Type.TEXT, VERSION)
                                 .parameter("overwrite", Type.BOOLEAN, OVERWRITE + ", which is kept under a new name")),
                 anywhere(this::delete, change(Route.delete(FILES, "deleteFile", "Delete a file or a whole folder"))));
@@ -280,8 +281,10 @@ public record FileResources(
         if (!(call.source() instanceof FileSource.Snapshot version))
             throw call.api().refuse(400, "version: is required");
         if (!call.api().flag("overwrite") && isFile(place)) throw new FileFailure(FileFailure.Reason.EXISTS);
-        Optional<HomePath> kept = manager.restore(call.account(), place.path(), version);
+        FileManager.Restored restored = manager.restore(call.account(), place.path(), version);
         audit.note(entry(call, "restore", place));
+        if (restored.created().skippedCount() > 0) return ApiCall.json(200, CreatedFiles.of(restored.created()));
+        Optional<HomePath> kept = restored.kept();
         if (kept.isEmpty()) return Answer.empty(204);
         // The released status has no body.
         String name = URLEncoder.encode(kept.get().name(), StandardCharsets.UTF_8);

@@ -113,14 +113,16 @@ final class MemoryHomes implements AccountFiles {
     public Added addTree(AccountId account, HomePath folder, FileEntries entries) throws IOException {
         if (full.contains(nameOf(account))) throw new FileFailure(FileFailure.Reason.OVER_QUOTA);
         int before = stored.size();
-        int kept = 0;
-        for (var next = entries.next(); next.isPresent(); next = entries.next())
-            if (stored.putIfAbsent(
-                            key(account, folder) + "/"
-                                    + next.get().entry().path().value(),
-                            next.get().content().readAllBytes())
-                    != null) kept++;
-        return new Added(stored.size() - before, kept);
+        List<Skipped> skipped = new ArrayList<>();
+        for (var next = entries.next(); next.isPresent(); next = entries.next()) {
+            HomePath path = next.get().entry().path();
+            String prefix = key(account, folder) + "/";
+            byte[] content = next.get().content().readAllBytes();
+            if (stored.containsKey(prefix + path.parent().value()))
+                skipped.add(new Skipped(path.value(), Skipped.Cause.DUPLICATE));
+            else stored.putIfAbsent(prefix + path.value(), content);
+        }
+        return new Added(stored.size() - before, skipped.size(), skipped);
     }
 
     @Override

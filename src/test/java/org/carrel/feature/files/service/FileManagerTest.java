@@ -8,12 +8,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +30,8 @@ import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
+import org.carrel.feature.files.api.FileEntries;
+import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
@@ -211,6 +215,68 @@ class FileManagerTest {
     }
 
     @Test
+    void a_restored_folder_has_its_links() throws Exception {
+        Path link = Files.createSymbolicLink(write("work/v2.csv", "rows").resolveSibling("rows"), Path.of("v2.csv"));
+        Path outside = Files.createSymbolicLink(home.resolve("work/python"), Path.of("/nowhere/python3"));
+        var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
+        fixture.files().delete(ada, new HomePath("work"));
+        for (int i = 0; i < 2; i++) assertThat(skipped(restore("work", version))).isEmpty();
+        assertThat(link).isSymbolicLink().hasContent("rows");
+        assertThat(Files.readSymbolicLink(outside)).hasToString("/nowhere/python3");
+    }
+
+    @Test
+    void a_deleted_link_is_listed_and_restored_but_replaces_nothing() throws Exception {
+        Path link = Files.createSymbolicLink(write("v2.csv", "rows").resolveSibling("rows"), Path.of("v2.csv"));
+        fixture.snapshot("ada");
+        Files.delete(link);
+        var version = manager.deleted(ada, HomePath.ROOT).items().getFirst().source();
+        restore("rows", version);
+        assertThat(link).isSymbolicLink().hasContent("rows");
+        assertThatThrownBy(() -> restore("rows", version)).isInstanceOf(FileFailure.class);
+    }
+
+    @Test
+    void a_restore_names_the_files_whose_place_is_taken_and_follows_no_link() throws Exception {
+        for (String name : List.of("work/same", "work/data/a", "other/b")) write(name, "old");
+        var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
+        fixture.files().delete(ada, new HomePath("work/data"));
+        Files.createSymbolicLink(home.resolve("work/data"), Path.of("../other"));
+        assertThat(skipped(restore("work", version))).containsExactly("DUPLICATE data/a");
+        assertThat(filesIn("other")).containsExactly("b");
+    }
+
+    @Test
+    void a_worker_of_an_earlier_version_gets_no_link_and_the_restore_says_so() throws Exception {
+        Files.createSymbolicLink(write("work/a", "a").resolveSibling("link"), Path.of("a"));
+        var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
+        fixture.files().delete(ada, new HomePath("work"));
+        FileWorkers real = fixture.workers;
+        fixture.workers = (job, from, to) -> {
+            if (job.access() != FileWorkers.Access.RESTORE) return real.runWorker(job, from, to);
+            // Without the last argument, the worker responds as that of 0.17.0 does.
+            Frame.read(from);
+            var request = new ByteArrayOutputStream();
+            Frame.of(Frame.REQUEST, "add", "work", 1000).writeTo(request);
+            return real.runWorker(
+                    job, new SequenceInputStream(new ByteArrayInputStream(request.toByteArray()), from), to);
+        };
+        assertThat(skipped(restore("work", version))).containsExactly("LINK link");
+        assertThat(filesIn("work")).containsExactly("a");
+    }
+
+    /// A new type of entry must either arrive or be reported.
+    @Test
+    void every_type_of_entry_is_added_or_reported() throws Exception {
+        for (FileEntry.Type type : FileEntry.Type.values()) {
+            var entry = new FileEntry(new HomePath(type.name()), type, 0, Instant.EPOCH, false);
+            var unsent = new ArrayDeque<>(List.of(new FileEntries.Item(entry, InputStream.nullInputStream())));
+            var added = fixture.files().addTree(ada, HomePath.ROOT, () -> Optional.ofNullable(unsent.poll()));
+            assertThat(added.skipped()).as(type.name()).hasSize(Files.exists(home.resolve(type.name())) ? 0 : 1);
+        }
+    }
+
+    @Test
     void a_restore_that_fails_at_either_rename_leaves_the_file_as_it_was() throws Exception {
         write("a.R", "saved");
         var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
@@ -330,6 +396,10 @@ class FileManagerTest {
         int header = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("PK\1\2");
         ByteBuffer.wrap(bytes).putInt(header + field, Integer.reverseBytes(value));
         Files.write(home.resolve("data.zip"), bytes);
+    }
+
+    private Created restore(String path, FileSource.Snapshot version) throws Exception {
+        return manager.restore(ada, new HomePath(path), version).created();
     }
 
     private Created unpack() throws Exception {

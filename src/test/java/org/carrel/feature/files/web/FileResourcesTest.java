@@ -106,6 +106,19 @@ class FileResourcesTest {
     }
 
     @Test
+    void a_restore_that_leaves_something_out_lists_it() throws Exception {
+        Path inner = Files.createDirectories(homes.home("ada").resolve("project/inner"));
+        Path file = Files.writeString(inner.resolve("a"), "old");
+        String version = homes.snapshot("ada").toEpochMilli() + "-n1";
+        Files.delete(file);
+        Files.delete(inner);
+        Files.writeString(inner, "now a file");
+        Answer.Whole answer = (Answer.Whole) send(request("POST", "/restore?path=project&version=" + version));
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(RestApiFixture.body(answer).at("/skipped/0/name").asText()).isEqualTo("inner/a");
+    }
+
+    @Test
     void an_archive_names_the_links_that_it_omits() throws Exception {
         Path folder = Files.createDirectory(homes.home("ada").resolve("data"));
         Files.createSymbolicLink(folder.resolve("link"), Files.writeString(folder.resolve("a"), "text"));
