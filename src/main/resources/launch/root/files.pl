@@ -25,6 +25,12 @@ my %REASONS = (
 );
 
 my ($access, %roots) = @ARGV;
+# The path . stands for the first working directory, even after that directory has been renamed.
+my $first_folder;
+for my $path (grep { $_ eq '.' } values %roots) {
+  sysopen($first_folder, '/proc/self/cwd', $O_PATH) or die "could not open the working directory: $!\n";
+  $path = path_of($first_folder);
+}
 my ($root) = values %roots;
 my $is_group_folder = $ENV{GROUP_FOLDER};
 my ($last_progress, $remaining_bytes, $temporary_name, $temporary_folder) = (time);

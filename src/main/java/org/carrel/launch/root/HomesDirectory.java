@@ -284,7 +284,7 @@ public final class HomesDirectory implements StoredCopies {
     /// Replaces the replica of a home directory with the files of a completed transfer.
     void commit(StoredCopy previous, HomeLabel label, Instant now) throws IOException {
         boolean isDone = ifUnchanged(previous, () -> {
-            replica(previous.user()).commit(now);
+            replica(previous.user()).commit(now, previous.label().transfer().map(HomeLabel.Transfer::at));
             labels.write(name(previous), label);
             return true;
         });

@@ -31,6 +31,7 @@ import org.carrel.domain.user.Owner;
 /// |---|---|
 /// | `files` | the replica |
 /// | `snapshots/<time>` | the replica as it was until that time; unchanged files are hard links |
+/// | `former/<time>` | a link to the snapshot that was the replica of that time |
 /// | `incoming` | a transfer in progress |
 /// | `complete` | a finished transfer that is about to become `files` |
 /// | `returned` | files that are on their way into the user's home on this node |
@@ -41,6 +42,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     public static final String CURRENT = "files";
     static final String INCOMING = "incoming";
     static final String RETURNED = "returned";
+    private static final String FORMER = "former";
 
     /// A script that empties a directory, after making its subdirectories writable. The script never changes the
     /// mode of a file, because other snapshots may share the file through a hard link.
@@ -70,37 +72,57 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     }
 
     /// Replaces the replica with the files of the finished transfer. The previous replica becomes a snapshot.
-    void commit(Instant now) throws IOException {
+    /// @param replicaTime the time in the label of the previous replica
+    void commit(Instant now, Optional<Instant> replicaTime) throws IOException {
         Path complete = root.resolve("complete");
-        if (Files.exists(complete)) rotate(now);
+        if (Files.exists(complete)) rotate(now, replicaTime);
         Files.move(root.resolve(INCOMING), complete, StandardCopyOption.ATOMIC_MOVE);
-        rotate(now);
+        rotate(now, replicaTime);
     }
 
-    private void rotate(Instant now) throws IOException {
-        retire(now);
+    private void rotate(Instant now, Optional<Instant> replicaTime) throws IOException {
+        retire(now, replicaTime);
         Durable.rename(root.resolve("complete"), root.resolve(CURRENT));
     }
 
     /// Turns the replica into a snapshot.
-    void retire(Instant now) throws IOException {
+    void retire(Instant now, Optional<Instant> replicaTime) throws IOException {
         Path files = root.resolve(CURRENT);
         if (Files.notExists(files)) return;
         Directories.create(root.resolve("snapshots"), separateUids);
         Instant time = now;
         while (Files.exists(snapshot(time))) time = time.plusMillis(1);
+        if (replicaTime.isPresent()) linkFormerReplica(listedTime(replicaTime.get(), snapshots()), snapshot(time));
         Files.move(files, snapshot(time), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void linkFormerReplica(Instant listedTime, Path snapshot) {
+        try {
+            Path folder = root.resolve(FORMER);
+            Directories.create(folder, separateUids);
+            Files.createSymbolicLink(formerReplica(listedTime), folder.relativize(snapshot));
+        } catch (IOException _) {
+            // A full disk must not stop the update. The version can still be listed again, with its new time.
+        }
+    }
+
+    private void deleteExpiredLinks() throws IOException {
+        if (Files.notExists(root.resolve(FORMER))) return;
+        try (Stream<Path> links = Files.list(root.resolve(FORMER))) {
+            for (Path link : links.toList()) if (Files.notExists(link)) Files.deleteIfExists(link);
+        }
     }
 
     /// Deletes expired snapshots and the remains of interrupted transfers. If this directory is then empty, deletes
     /// it too.
     void prune(Instant now) throws IOException, InterruptedException {
         for (Instant expired : SnapshotRetention.expired(snapshots(), now)) delete(snapshot(expired));
+        deleteExpiredLinks();
         delete(root.resolve(INCOMING));
         delete(root.resolve(RETURNED));
         Path older = root.resolve("older");
         if (Files.exists(older)) run("exec find \"$1\" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} +", older);
-        for (Path directory : List.of(older, root.resolve("snapshots"), root))
+        for (Path directory : List.of(older, root.resolve(FORMER), root.resolve("snapshots"), root))
             if (HomesDirectory.content(directory) == Content.EMPTY) Files.delete(directory);
     }
 
@@ -111,21 +133,32 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     }
 
     /// Returns the replica and its snapshots by time. A snapshot shows the files just before the time in its name.
-    /// @param replicaTime the time of the transfer that wrote the replica
+    /// @param replicaTime the time in the replica's label
     NavigableMap<Instant, Path> versions(Optional<Instant> replicaTime) throws IOException {
         NavigableMap<Instant, Path> versions = new TreeMap<>();
-        for (Instant time : snapshots()) versions.put(time.minusMillis(1), snapshot(time));
-        replicaTime.ifPresent(time -> versions.put(time.truncatedTo(ChronoUnit.MILLIS), current()));
+        List<Instant> snapshots = snapshots();
+        for (Instant time : snapshots) versions.put(time.minusMillis(1), snapshot(time));
+        replicaTime.ifPresent(time -> versions.put(listedTime(time, snapshots), current()));
         return versions;
+    }
+
+    /// The label is written after the replica is replaced. Until then, the newest snapshot has the time.
+    private static Instant listedTime(Instant replicaTime, List<Instant> snapshots) {
+        Instant newest = replicaTime.truncatedTo(ChronoUnit.MILLIS);
+        for (Instant time : snapshots) if (time.isAfter(newest)) newest = time;
+        return newest;
     }
 
     /// Finds one of the `versions`, even if it was the replica when it was listed and has since become a snapshot.
     Optional<Path> version(Instant time, Optional<Instant> replicaTime) throws IOException {
-        NavigableMap<Instant, Path> versions = versions(replicaTime);
-        boolean wasReplica = versions.containsKey(time.minusMillis(1));
-        return Optional.ofNullable(versions.ceilingEntry(time))
-                .filter(found -> wasReplica || found.getKey().equals(time))
-                .map(Map.Entry::getValue);
+        Path listed = versions(replicaTime).get(time);
+        if (listed != null) return Optional.of(listed);
+        Path link = formerReplica(time);
+        return Files.exists(link) ? Optional.of(link) : Optional.empty();
+    }
+
+    private Path formerReplica(Instant time) {
+        return root.resolve(FORMER).resolve(HomesDirectory.TIME.format(time));
     }
 
     private Path snapshot(Instant time) {

@@ -215,6 +215,50 @@ class FileManagerTest {
     }
 
     @Test
+    void the_first_version_can_be_restored_after_later_snapshots() throws Exception {
+        Path file = write("a.R", "first");
+        fixture.snapshot("ada");
+        var listed = fixture.files().versions(ada, new HomePath("a.R")).items();
+        for (String text : List.of("the second", "and the third")) {
+            write("a.R", text);
+            fixture.snapshot("ada");
+        }
+        restore("a.R", listed.getFirst().source());
+        assertThat(file).hasContent("first");
+    }
+
+    @Test
+    void a_version_that_is_listed_before_the_new_label_is_written_keeps_its_files() throws Exception {
+        write("other", "other");
+        fixture.snapshot("ada");
+        Path label = home.resolveSibling(".labels/.replica.ada");
+        byte[] earlierLabel = Files.readAllBytes(label);
+        Path file = write("a.R", "new");
+        fixture.snapshot("ada");
+        byte[] laterLabel = Files.readAllBytes(label);
+        Files.write(label, earlierLabel);
+        var listed = fixture.files().versions(ada, new HomePath("a.R")).items();
+        Files.write(label, laterLabel);
+        Files.delete(file);
+        restore("a.R", listed.getFirst().source());
+        assertThat(file).hasContent("new");
+    }
+
+    @Test
+    void a_running_worker_keeps_its_version_when_the_replica_is_replaced() throws Exception {
+        write("a.R", "first");
+        fixture.snapshot("ada");
+        FileRouter router = ((ClusterFiles) fixture.files()).router();
+        NodeFiles node = router.nodes().at(new NodeName("n1")).api(NodeFiles.class);
+        try (WorkerConnection worker = router.openVersions(ada, node)) {
+            worker.startInteractive("browse");
+            Files.move(home.resolve("a.R"), home.resolve("b.R"));
+            fixture.snapshot("ada");
+            assertThat(worker.request(HomePath.ROOT).entry().path().value()).isEqualTo("a.R");
+        }
+    }
+
+    @Test
     void a_restored_folder_has_its_links() throws Exception {
         Path link = Files.createSymbolicLink(write("work/v2.csv", "rows").resolveSibling("rows"), Path.of("v2.csv"));
         Path outside = Files.createSymbolicLink(home.resolve("work/python"), Path.of("/nowhere/python3"));
