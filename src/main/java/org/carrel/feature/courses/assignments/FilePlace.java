@@ -8,6 +8,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.carrel.domain.Excerpts;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileEntries;
@@ -19,6 +21,8 @@ import org.carrel.feature.files.api.HomePath;
 
 /// One copy of a file or folder.
 record FilePlace(AccountId account, HomePath path, FileSource source) {
+    private static final int MAX_NAME_CHARS = 80;
+
     InputStream open(AccountFiles files) throws IOException, InterruptedException {
         return files.read(account, path, source);
     }
@@ -34,11 +38,27 @@ record FilePlace(AccountId account, HomePath path, FileSource source) {
         }
     }
 
-    /// Adds the files that the target lacks, and overwrites none.
+    /// Saves a staff member's folder, and overwrites nothing.
+    /// @return the first hidden files, links and unreadable files, which the caller must show
+    List<String> saveFolder(AccountFiles files, FolderLimit limit, AccountId to, HomePath target)
+            throws IOException, InterruptedException {
+        try (FileTree tree = openTree(files)) {
+            SelectedEntries entries = limit.select(tree);
+            requireComplete(files.addTree(to, target, entries), entries);
+            return entries.leftOut();
+        }
+    }
+
+    /// Adds the files of a saved folder that the target lacks. Fails if a file cannot be added.
     AccountFiles.Added copyFolder(AccountFiles files, FolderLimit limit, AccountId to, HomePath target)
             throws IOException, InterruptedException {
         try (FileTree tree = openTree(files)) {
-            return files.addTree(to, target, limit.select(tree));
+            SelectedEntries entries = limit.select(tree);
+            AccountFiles.Added added = files.addTree(to, target, entries);
+            requireComplete(added, entries);
+            Optional<String> unreadable = entries.firstUnreadable();
+            if (unreadable.isPresent()) throw notCopied(unreadable.get(), "it is unreadable");
+            return added;
         }
     }
 
@@ -47,15 +67,34 @@ record FilePlace(AccountId account, HomePath path, FileSource source) {
     void copyFiles(AccountFiles files, Map<String, HomePath> names, AccountId to, HomePath target)
             throws IOException, InterruptedException {
         try (FileTree tree = openTree(files)) {
-            FileEntries entries = FolderLimit.HANDOUT.select(tree);
-            files.addTree(to, target, () -> {
+            SelectedEntries entries = FolderLimit.HANDOUT.select(tree);
+            TreeMap<String, HomePath> unsent = new TreeMap<>(names);
+            AccountFiles.Added added = files.addTree(to, target, () -> {
                 for (var next = entries.next(); next.isPresent(); next = entries.next()) {
-                    HomePath name = names.get(next.get().entry().path().value());
+                    HomePath name = unsent.remove(next.get().entry().path().value());
                     if (name != null) return Optional.of(renamed(next.get(), name));
                 }
                 return Optional.empty();
             });
+            requireComplete(added, entries);
+            if (!unsent.isEmpty()) throw notCopied(unsent.firstKey(), "it is missing or unreadable");
         }
+    }
+
+    private void requireComplete(AccountFiles.Added added, SelectedEntries entries) throws FileFailure {
+        if (entries.isOverLimit()) throw notCopied(path.value(), "it has grown beyond the limits");
+        if (added.skippedCount() > 0)
+            throw notCopied(
+                    added.skipped().isEmpty()
+                            ? path.value()
+                            : added.skipped().getFirst().name(),
+                    "an item of another type is in its place; rename that item");
+    }
+
+    private static FileFailure notCopied(String name, String reason) {
+        return new FileFailure(
+                FileFailure.Reason.WRONG_TYPE,
+                "could not copy " + Excerpts.printable(name, MAX_NAME_CHARS) + ", because " + reason);
     }
 
     private static FileEntries.Item renamed(FileEntries.Item item, HomePath name) {

@@ -38,6 +38,7 @@ final class SelectedEntries implements FileEntries {
     private long scannedBytes;
     private boolean isOverLimit;
     private boolean hasSkippedPackages;
+    private Optional<String> firstUnreadable = Optional.empty();
 
     SelectedEntries(FileEntries source, int maxEntries, long maxBytes, boolean includesLibraries) {
         this.includesLibraries = includesLibraries;
@@ -69,6 +70,8 @@ final class SelectedEntries implements FileEntries {
             return false;
         }
         if (entry.type() != FileEntry.Type.FILE && entry.type() != FileEntry.Type.FOLDER) {
+            if (entry.type() == FileEntry.Type.UNREADABLE && firstUnreadable.isEmpty())
+                firstUnreadable = Optional.of(entry.path().value());
             addRemark("a link or unreadable", entry);
             addLeftOut(entry.path().value());
             return false;
@@ -106,6 +109,10 @@ final class SelectedEntries implements FileEntries {
     /// Returns whether a library that was left out has files, and not only links into renv's cache.
     boolean hasSkippedPackages() {
         return hasSkippedPackages;
+    }
+
+    Optional<String> firstUnreadable() {
+        return firstUnreadable;
     }
 
     private void addLeftOut(String path) {

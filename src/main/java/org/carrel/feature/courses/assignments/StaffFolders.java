@@ -64,7 +64,7 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
         changed.values().forEach(it -> correction.correctedName(it.value()));
         CourseFile file = CourseFile.supplement(assignment, correction);
         source.place().copyFiles(storage.homes().files(), changed, author, file.path());
-        copyToStorage(source, file);
+        copyToStorage(source.leftOut(), file);
         return correction;
     }
 
@@ -177,11 +177,12 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
     }
 
     private void save(Source source, CourseFile file) throws IOException, InterruptedException {
-        source.place().copyFolder(storage.homes().files(), file.limit(), file.requester(), file.path());
-        copyToStorage(source, file);
+        List<String> leftOut =
+                source.place().saveFolder(storage.homes().files(), file.limit(), file.requester(), file.path());
+        copyToStorage(leftOut, file);
     }
 
-    private void copyToStorage(Source source, CourseFile file) throws IOException, InterruptedException {
+    private void copyToStorage(List<String> leftOut, CourseFile file) throws IOException, InterruptedException {
         try {
             sync.copyToStorage(file);
         } catch (FileFailure failed) {
@@ -191,7 +192,7 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
                 throw new StorageFull(failed);
             }
         }
-        storage.store().changeFile(file, (it, writer) -> it.withLeftOut(source.leftOut(), writer));
+        storage.store().changeFile(file, (it, writer) -> it.withLeftOut(leftOut, writer));
     }
 
     private void discard(CourseFile file) throws IOException, InterruptedException {

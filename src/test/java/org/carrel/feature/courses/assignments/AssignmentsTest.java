@@ -43,6 +43,17 @@ class AssignmentsTest extends AssignmentSteps {
     }
 
     @Test
+    void a_handout_that_does_not_arrive_whole_is_reported() throws Exception {
+        files.put("lea/week1/data/a.csv", "rows");
+        files.down.add("s2");
+        handOut("s2");
+        files.put("s2" + folder + "data", "a file");
+        files.down.clear();
+        advance(RetrySchedule.MAX_DELAY);
+        assertThat(seenBy("lea").at("/waiting/0/problem").asText()).contains("could not copy data/a.csv");
+    }
+
+    @Test
     void late_and_unreachable_students_get_the_original_handout_and_others_do_not_get_it_again() throws Exception {
         files.put("lea/week1/.Renviron", "hidden");
         files.down.add("s2");

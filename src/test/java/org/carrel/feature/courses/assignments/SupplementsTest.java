@@ -52,6 +52,18 @@ class SupplementsTest extends AssignmentSteps {
     }
 
     @Test
+    void a_correction_whose_place_is_taken_arrives_after_the_student_makes_room() throws Exception {
+        handOut();
+        work("s1", "data", "a file");
+        files.put("lea/week1/data/a.csv", "rows");
+        send("corrections", Map.of("folder", "week1"));
+        assertThat(filesOf("s1")).containsOnly("task.R=task", "data=a file");
+        files.stored.remove("s1" + folder + "data");
+        advance(RetrySchedule.MAX_DELAY);
+        assertThat(filesOf("s1")).containsOnly("task.R=task", "data/a.csv=rows");
+    }
+
+    @Test
     void a_single_file_corrects_the_file_in_its_subfolder() throws Exception {
         files.put("lea/week1/data/a.csv", "v1");
         handOut();
