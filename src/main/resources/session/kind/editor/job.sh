@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs a job's command with the R and Python that the editor's own terminal would find (JobPlan).
 #   job.sh [WRAPPER...]
-# The file job-editor sets the arguments KIND PROGRAM [ARGUMENT...], and job-command sets DIRECTORY COMMAND...
+# The file job-editor sets the arguments KIND PROGRAM [ARGUMENT...], and job-command sets SECONDS DIRECTORY COMMAND...
 [ $# = 0 ] || exec "$@" /bin/sh "$0"
 
 # Prints the real directory of the first program that exists.
@@ -49,6 +49,35 @@ use_r_of_rstudio() {
     done
 }
 
+# Prints the IDs of the command and of all processes that it has started, even those that have left its process group.
+# The process group itself cannot be signaled, because it includes the program that records the exit status.
+find_processes() {
+    if kill -0 $$; then echo $$; fi
+    grep -lsF "CARREL_JOB=$$:$0" /proc/[0-9]*/environ | cut -d/ -f3
+}
+
+# Stops the command after SECONDS, because Carrel may not be running then. Returns early if the command ends.
+enforce_time_limit() {
+    IFS=. read -r start _ </proc/uptime || return
+    # This function keeps the output open, so a short command must not have to wait for a whole second.
+    pause=0.1
+    while :; do
+        sleep "$pause" || return
+        kill -0 $$ || return
+        IFS=. read -r now _ </proc/uptime || return
+        [ $((now - start)) -le "$1" ] || break
+        pause=1
+    done
+    # JobPlan looks for this line.
+    echo 'carrel: the job has reached its time limit'
+    for process in $(find_processes | sort -u); do kill -TERM "$process"; done
+    for _ in 1 2 3 4 5; do
+        [ -n "$(find_processes)" ] || return
+        sleep 1
+    done
+    for process in $(find_processes); do kill -KILL "$process"; done
+}
+
 # shellcheck source=/dev/null
 . "${0%/*}/job-editor"
 case $1 in
@@ -60,6 +89,8 @@ export CARREL_PATH="$PATH" PYTHONUNBUFFERED="${PYTHONUNBUFFERED-1}"
 
 # shellcheck source=/dev/null
 . "${0%/*}/job-command"
+carrel_seconds=$1
+shift
 case $1 in /*) carrel_directory=$1 ;; *) carrel_directory=$HOME/$1 ;; esac
 # A tilde means the home, unless a folder really has that name.
 case $1 in \~ | \~/*) [ -d "$carrel_directory" ] || carrel_directory=$HOME${1#?} ;; esac
@@ -72,4 +103,7 @@ if ! command -v -- "$1" >/dev/null; then
     printf 'carrel: the program %s was not found or is not executable\n' "$1" >&2
     exit 127
 fi
+# The subshell keeps the timer from becoming a child of the command, which may wait for all of its children.
+(enforce_time_limit "$carrel_seconds" </dev/null 2>/dev/null &)
+export CARREL_JOB="$$:$0"
 exec "$@" </dev/null

@@ -6,6 +6,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.text.Message;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.session.kind.JobPlan;
 
 /// Explains why a workload ended when Carrel had not stopped it.
 record WorkloadEnds(AgentContext agentContext) {
@@ -34,10 +35,24 @@ record WorkloadEnds(AgentContext agentContext) {
             case WorkloadStatus.Terminated(var termination) ->
                 Optional.of(termination.toEnd(wasReady, wasReady ? List.of() : agentContext.lastLines(id)));
             case WorkloadStatus.Exited(var code) ->
-                outOfMemory(id, code, wasReady).or(() -> Optional.of(exited(id, code, wasReady)));
+                timeLimit(id)
+                        .or(() -> outOfMemory(id, code, wasReady))
+                        .or(() -> Optional.of(exited(id, code, wasReady)));
             case WorkloadStatus.Vanished _ ->
                 outOfMemory(id, End.Exited.KILLED, wasReady).or(() -> Optional.of(vanished(id, wasReady)));
         };
+    }
+
+    /// A job's script also enforces the time limit. The status does not show that, because a program that
+    /// handles the signal can exit with any status.
+    private Optional<End> timeLimit(SessionId id) {
+        return agentContext
+                .recordOf(id)
+                .flatMap(record -> record.chosen()
+                        .job()
+                        .filter(job -> !agentContext.now().isBefore(record.since().plus(job.timeLimit()))))
+                .filter(_ -> JobPlan.reportsTimeLimit(agentContext.lastLines(id)))
+                .map(job -> End.Idle.because(job.timeLimitMessage()));
     }
 
     /// Any status but 0 qualifies, because a program may exit with an error when its child is killed.

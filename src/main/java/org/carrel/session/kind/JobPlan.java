@@ -16,6 +16,8 @@ import org.carrel.session.kind.KindDriver.Site;
 public final class JobPlan {
 
     private static final String SCRIPT = "job.sh";
+    /// The line that the script prints before it stops the command.
+    private static final String TIME_LIMIT_LINE = "carrel: the job has reached its time limit";
     private static final Map<String, String> FILES = BundledFiles.read("/session/kind/editor/", List.of(SCRIPT));
 
     private JobPlan() {}
@@ -37,8 +39,15 @@ public final class JobPlan {
         argv.addAll(terminal.wrapper());
         Map<String, String> files = new HashMap<>(FILES);
         files.put("job-editor", setArguments(app.kind().value(), terminal.editor()));
-        files.put("job-command", setArguments(job.directory(), job.command()));
+        List<String> command = new ArrayList<>(List.of(job.directory()));
+        command.addAll(job.command());
+        files.put("job-command", setArguments(Long.toString(job.timeLimit().toSeconds()), command));
         return new Plan(argv, terminal.environment(), AppLocation.directory(app), files, List.of(), new Probe.None());
+    }
+
+    /// Returns whether the end of a job's log shows that the job's script has stopped the command.
+    public static boolean reportsTimeLimit(List<String> lastLines) {
+        return lastLines.stream().anyMatch(line -> line.contains(TIME_LIMIT_LINE));
     }
 
     private static String setArguments(String first, List<String> rest) {

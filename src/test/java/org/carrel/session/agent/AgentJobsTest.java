@@ -79,6 +79,21 @@ class AgentJobsTest {
     }
 
     @Test
+    void a_job_that_its_script_stopped_while_carrel_was_down_has_reached_its_time_limit() throws Exception {
+        SessionId job;
+        try (Agent agent = bench.open()) {
+            job = AgentFixture.await(agent, start(agent), "ready").id();
+        }
+        bench.machine.print(job, "carrel: the job has reached its time limit");
+        bench.machine.end(job, new WorkloadStatus.Exited(0));
+        bench.clockOffset.set(Duration.ofHours(25));
+
+        try (Agent agent = bench.open()) {
+            assertThat(endOf(agent, job).sentence()).endsWith("the job reached its time limit of 24 h");
+        }
+    }
+
+    @Test
     void a_job_that_exits_at_once_has_not_failed_to_start() throws Exception {
         try (Agent agent = bench.open(step -> {
             if (step.equals("after launch"))

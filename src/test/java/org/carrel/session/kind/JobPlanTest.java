@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JobPlanTest {
     private final KindDriver jupyter = new JupyterDriver();
     private final KindDriver rstudio = new RStudioDriver(new RStudioCookieKeys(), true);
+    private Duration timeLimit = Job.DEFAULT_TIME_LIMIT;
 
     @TempDir
     Path directory;
@@ -69,6 +70,17 @@ class JobPlanTest {
     }
 
     @Test
+    void the_command_and_its_children_stop_at_the_time_limit_without_carrel() throws Exception {
+        timeLimit = Duration.ofSeconds(1);
+
+        // The shell exits only after its child has ended.
+        String result = run(rstudio, "rserver", "/", "sh", "-c", "trap : TERM; sleep 30 || exit 7");
+
+        assertThat(result).startsWith("7 ");
+        assertThat(JobPlan.reportsTimeLimit(result.lines().toList())).isTrue();
+    }
+
+    @Test
     void an_app_that_may_give_no_personal_shell_runs_no_jobs() {
         for (String command : List.of("/opt/sandbox.sh", "/bin/sh /opt/jupyter-lab", "/opt/bin/voila"))
             assertThat(JobPlan.isAllowed(jupyter, app(jupyter, command)))
@@ -93,8 +105,8 @@ class JobPlanTest {
                 new Endpoint.Unix("/run/s"),
                 "",
                 new KindDriver.Secret(""));
-        var plan = JobPlan.of(
-                new Job(List.of(command), workingDirectory, Job.DEFAULT_TIME_LIMIT), driver, app(driver, editor), site);
+        var job = new Job(List.of(command), workingDirectory, timeLimit);
+        var plan = JobPlan.of(job, driver, app(driver, editor), site);
         for (var file : plan.files().entrySet()) Files.writeString(directory.resolve(file.getKey()), file.getValue());
         var result = ChildProgram.of(plan.argv()).mergeErrors().run(Duration.ofMinutes(1));
         return result.status() + " " + result.output().strip();
