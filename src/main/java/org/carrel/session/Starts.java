@@ -32,7 +32,7 @@ public interface Starts {
     /// Returns the object that decides which options a user may put in a request.
     UserChoices choices();
 
-    /// Cancels a request, and stops any session that it has already started.
+    /// Cancels a request at whichever gateway it waits, and stops a session that it is just starting.
     void cancelStart(SessionKey key, RequestId ticket);
 
     /// Removes a request from the queue after its client has disconnected. If the request has already started a

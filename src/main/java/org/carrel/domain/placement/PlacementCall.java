@@ -7,8 +7,10 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.quota.QuotaCall;
+import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 
 /// A request that a placement sends to a node, which may be the local node. All calls are idempotent and may be resent.
@@ -46,5 +48,11 @@ public sealed interface PlacementCall {
     }
 
     /// A withdrawal that is passed unchanged to the node's agent. The response is `Withdrawn`.
-    record Withdraw(NodeEvent.Withdraw withdraw) implements PlacementCall {}
+    record Withdraw(NodeEvent.Withdraw withdraw) implements PlacementCall {
+        public static Withdraw of(SessionKey key, String requestId, NodeEvent.Extent extent) {
+            End reason = new End.Stopped(
+                    Message.of("end.canceled", "stopped by {who}, who canceled the start", key.owner()));
+            return new Withdraw(new NodeEvent.Withdraw(key, requestId, extent, reason));
+        }
+    }
 }

@@ -24,7 +24,6 @@ import org.carrel.domain.placement.PlacementState.Phase.Querying;
 import org.carrel.domain.placement.PlacementState.Phase.Reserving;
 import org.carrel.domain.placement.PlacementState.Progress;
 import org.carrel.domain.placement.PlacementState.Send;
-import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.text.Message;
 
@@ -501,12 +500,7 @@ final class PlacementChange {
     }
 
     private PlacementCall withdrawCall(NodeEvent.Extent extent) {
-        End reason = new End.Stopped(Message.of(
-                "end.canceled",
-                "stopped by {who}, who canceled the start",
-                placementRequest.key().owner()));
-        return new PlacementCall.Withdraw(
-                new NodeEvent.Withdraw(placementRequest.key(), request.requestId(), extent, reason));
+        return PlacementCall.Withdraw.of(placementRequest.key(), request.requestId(), extent);
     }
 
     /// Releases the lock. The call is not retried, because the lock expires anyway.

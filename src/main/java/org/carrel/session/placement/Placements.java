@@ -25,6 +25,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.placement.AppReadiness;
 import org.carrel.domain.placement.Eligibility;
 import org.carrel.domain.placement.ExpectedWait;
@@ -40,6 +41,7 @@ import org.carrel.domain.placement.PlacementStrategy;
 import org.carrel.domain.placement.WarmSessionDistribution;
 import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
@@ -71,6 +73,8 @@ public final class Placements implements Starts, AutoCloseable {
     /// The time after which a waiting user is shown the reason for the wait.
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofSeconds(5);
+    /// How long a cancellation waits for the nodes to confirm it.
+    private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
 
     record Ticket(SessionKey key, RequestId id) {}
 
@@ -269,7 +273,28 @@ public final class Placements implements Starts, AutoCloseable {
     public void cancelStart(SessionKey key, RequestId ticket) {
         Placement placement = open.get(new Ticket(key, ticket));
         if (placement != null) placement.submit(new PlacementEvent.Cancel());
+        else if (isGateway.getAsBoolean() && !hasUsableSession(key)) cancelOnAllNodes(key, ticket);
         else quotaClient.release(key, ticket.value());
+    }
+
+    private boolean hasUsableSession(SessionKey key) {
+        View view = views.current();
+        return view.live(key)
+                .filter(it -> !(it.state() instanceof SessionState.Draining))
+                .filter(it -> view.unreachableSince(it).isEmpty())
+                .isPresent();
+    }
+
+    /// Cancels a request that may be waiting at another gateway. The nodes refuse the request from now on, and
+    /// that gateway's placement ends with its next query.
+    private void cancelOnAllNodes(SessionKey key, RequestId ticket) {
+        quotaClient.cancel(key, ticket.value());
+        PlacementCall withdraw = PlacementCall.Withdraw.of(key, ticket.value(), NodeEvent.Extent.UNREADY);
+        try {
+            nodes.withoutWaiting().listedIn(views.current(), CANCEL_TIMEOUT, node -> node.place(withdraw));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

@@ -238,16 +238,29 @@ final class QuotaClient {
         notifyServer(new QuotaCall.Release(key, ticket), ticket);
     }
 
+    /// Like `release`, but also for a request that has waited at another gateway.
+    void cancel(SessionKey key, String ticket) {
+        untrack(key, ticket);
+        sendInBackground(new QuotaCall.Release(key, ticket));
+    }
+
     void reportStarted(SessionKey key, String ticket, SessionId session) {
         notifyServer(new QuotaCall.Started(key, ticket, session), ticket);
     }
 
-    /// Notifies the quota server in the background. Does nothing if no permit was requested for this ticket.
+    /// Notifies the quota server. Does nothing if no permit was requested for this ticket.
     private void notifyServer(QuotaCall update, String ticket) {
-        SessionKey key = update.key();
+        if (untrack(update.key(), ticket)) sendInBackground(update);
+    }
+
+    private boolean untrack(SessionKey key, String ticket) {
         synchronized (tracked) {
-            if (tracked.remove(new Request(key, ticket)) == null) return;
+            return tracked.remove(new Request(key, ticket)) != null;
         }
+    }
+
+    private void sendInBackground(QuotaCall update) {
+        SessionKey key = update.key();
         Threads.start("permit-news", () -> {
             try {
                 Optional<NodeName> quotaServer = parts.nodeTracker().quotaServer();

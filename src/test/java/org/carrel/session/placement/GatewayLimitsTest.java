@@ -168,6 +168,22 @@ class GatewayLimitsTest {
         }
     }
 
+    @Test
+    void a_request_that_waits_for_a_limit_can_be_canceled_at_another_gateway() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(20, 20)) {
+            lab.rules = people(perGroup(1));
+            lab.node(1).placements.start(start("ada", "a", "r1", true));
+            lab.gossip();
+            SessionRequest ben = start("ben", "a", "r2", true);
+            lab.node(1).placements.start(ben);
+            SessionRequest cleo = start("cleo", "a", "r3", true);
+            assertThat(queuePosition(lab.node(2).placements.start(cleo))).isEqualTo(2);
+            lab.node(2).placements.cancelStart(ben.key(), ben.ticket());
+            Await.until(
+                    "cleo is next", () -> queuePosition(lab.node(2).placements.start(cleo)) == 1);
+        }
+    }
+
     private static int queuePosition(StartResult answer) {
         return ((StartResult.Waiting) answer).reason().queuePosition().orElseThrow();
     }

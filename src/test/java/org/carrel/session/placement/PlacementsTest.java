@@ -249,6 +249,29 @@ class PlacementsTest {
     }
 
     @Test
+    void a_request_can_be_canceled_at_another_gateway() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1, 0)) {
+            Session first = assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")));
+            lab.gossip();
+            assertWaiting(lab.node(2).placements.start(waitingRequest("ben", "b")));
+            lab.node(1).placements.cancelStart(key("ben"), new RequestId("b"));
+            lab.node(1).end(first.id());
+            Await.until("the placement has ended", () -> lab.node(2).placements.size() == 0);
+            assertThat(lab.live()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_late_cancellation_leaves_the_session_running() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1, 0)) {
+            Session session = assertStarted(lab.node(1).placements.start(immediateRequest("ada", "a")));
+            lab.gossip();
+            lab.node(2).placements.cancelStart(key("ada"), new RequestId("a"));
+            assertThat(lab.live()).map(Session::state).containsExactly(session.state());
+        }
+    }
+
+    @Test
     void predicts_the_result_of_a_start_without_starting_a_session() throws Exception {
         try (PlacementFixture lab = new PlacementFixture(1)) {
             Placements placements = lab.node(1).placements;
