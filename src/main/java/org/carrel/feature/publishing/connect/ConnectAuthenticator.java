@@ -16,6 +16,7 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Credential;
 import org.carrel.domain.access.Requester;
+import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.service.ItemRights;
@@ -47,6 +48,15 @@ record ConnectAuthenticator(Publishing publishing, SignedTokens tokens, InstantS
                 || head.header("Authorization")
                         .filter(it -> it.startsWith("Key ") || it.startsWith("Bearer carrel_"))
                         .isPresent();
+    }
+
+    /// Returns the API key that authenticated the request, without the scheme before it.
+    static Optional<SecretValue> keyOf(Request request) {
+        return request.head()
+                .header("Authorization")
+                .filter(_ -> request.authMethod() == AuthMethod.TOKEN)
+                .map(String::strip)
+                .map(it -> new SecretValue(it.substring(it.lastIndexOf(' ') + 1)));
     }
 
     /// Returns whether the request uses a token that its user has not confirmed yet.

@@ -124,7 +124,7 @@ public final class ContentUrlHandler implements Handler {
         PublishedApp app = item.get().app();
         AppVersion version = builtVersion(app, path);
         if (!version.release().orElseThrow().isStatic()) return status(app, request, path);
-        access.recordRead(caller, item.get(), version, path.rest());
+        access.recordRead(caller, ConnectAuthenticator.keyOf(request), item.get(), version, path.rest());
         BooleanSupplier isAllowed = () ->
                 access.find(app.guid()).filter(it -> access.admits(caller, it)).isPresent();
         return file(item.get(), path, Answer.File.Use.WITH_KEY, isAllowed)

@@ -10,6 +10,7 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Published;
+import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -92,8 +93,10 @@ public final class ContentAccess {
         onCall.accept(item.app());
     }
 
-    public void recordRead(Principal caller, Item item, AppVersion version, String path) {
-        pins.recordRead(caller, item.app(), version, path);
+    /// @param key the API key of the request, unless the request is signed
+    public void recordRead(Principal caller, Optional<SecretValue> key, Item item, AppVersion version, String path) {
+        if (caller.callingItem().isPresent()) pins.recordRead(caller, item.app(), version, path);
+        else key.ifPresent(it -> pins.recordReadWithKey(it, item.app(), version, path));
     }
 
     long version() {

@@ -3,6 +3,7 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,14 +11,16 @@ import java.util.regex.Pattern;
 import org.carrel.base.archive.TarArchive;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
+import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.content.RetryPace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the version IDs in the code of an item, as in the `version = "123456789"` that vetiver writes.
+/// Finds the version IDs in an item's variables, and in its code, as in the `version = "123456789"` of vetiver.
 final class NamedVersions {
     private static final Pattern SOURCE_FILE = Pattern.compile("(?i).*\\.(r|py|rmd|qmd|ipynb|ya?ml)");
     private static final Pattern QUOTED_ID = Pattern.compile("[\"']([0-9]{9})[\"'\\\\]");
+    private static final Pattern BARE_ID = Pattern.compile("(?<![0-9])[0-9]{9}(?![0-9])");
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final int MAX_IDS = 1000;
     private static final Logger log = LoggerFactory.getLogger(NamedVersions.class);
@@ -27,6 +30,14 @@ final class NamedVersions {
 
     NamedVersions(SharedContent archives) {
         this.archives = archives;
+    }
+
+    static List<Integer> inVariable(SecretValue variable) {
+        return BARE_ID.matcher(variable.value())
+                .results()
+                .limit(MAX_IDS)
+                .map(it -> Integer.valueOf(it.group()))
+                .toList();
     }
 
     /// Reads each bundle once. If a bundle is unavailable, the result is empty and a later call tries again.

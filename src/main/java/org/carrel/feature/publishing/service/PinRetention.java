@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -8,6 +9,7 @@ import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.app.SecretValue;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.DeletedVersions;
 import org.carrel.feature.publishing.model.KeptVersions;
@@ -52,6 +54,16 @@ public final class PinRetention {
         uses.keep(pin, version, item, itemVersion, path.equals(METADATA) ? "metadata" : "data");
     }
 
+    /// Notes a read with a user's key for every item that has this key in a variable. The user may read the
+    /// newest data with the same key, so a read of the live version does not release an older version.
+    void recordReadWithKey(SecretValue key, PublishedApp pin, AppVersion version, String path) {
+        if (!pin.isPin() || path.equals(METADATA)) return;
+        String purpose = pin.history().live().equals(Optional.of(version)) ? "key-live" : "key-older";
+        for (PublishedApp item : store.all())
+            if (item.variables().values().containsValue(key))
+                item.defaultVersion().ifPresent(code -> uses.keep(pin, version, item.guid(), code.id(), purpose));
+    }
+
     /// Copies the versions to keep out of the pin's record. Call this method before and after a deployment ends.
     void update(String guid) throws PublishRefusal, InterruptedException {
         Optional<PublishedApp> pin = store.find(guid).filter(PublishedApp::isPin);
@@ -72,12 +84,20 @@ public final class PinRetention {
         Set<String> readers = uses.itemsThatUse(pin);
         for (PublishedApp item : store.all()) {
             if (!readers.contains(item.guid()) && !item.variables().values().containsKey("CONNECT_API_KEY")) continue;
-            for (AppVersion code : item.history().built().toList())
-                for (int id : named.in(code.bundle()))
-                    pin.history()
-                            .version(id)
-                            .ifPresent(it -> uses.keep(pin, it, item.guid(), code.id(), "named-" + id));
+            for (AppVersion code : item.history().built().toList()) {
+                for (int id : named.in(code.bundle())) keepIfStored(pin, id, item, code, "named-" + id);
+                item.variables().values().forEach((name, value) -> {
+                    // A new value releases the versions of the old one.
+                    List<Integer> ids = NamedVersions.inVariable(value);
+                    for (int i = 0; i < ids.size(); i++)
+                        keepIfStored(pin, ids.get(i), item, code, "variable-" + name.hashCode() + "-" + i);
+                });
+            }
         }
+    }
+
+    private void keepIfStored(PublishedApp pin, int id, PublishedApp item, AppVersion code, String purpose) {
+        pin.history().version(id).ifPresent(it -> uses.keep(pin, it, item.guid(), code.id(), purpose));
     }
 
     /// Deletes a version for an item. The version stays for as long as another item needs it.

@@ -6,6 +6,7 @@ import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.DeletedVersions;
@@ -52,6 +53,11 @@ public final class Pins {
         caller.callingItem()
                 .ifPresent(item ->
                         retention.recordRead(item, caller.callingVersion().orElseThrow(), app, version, path));
+    }
+
+    /// Like `recordRead`, but for the published items into which a user has pasted this key.
+    public void recordReadWithKey(SecretValue key, PublishedApp app, AppVersion version, String path) {
+        retention.recordReadWithKey(key, app, version, path);
     }
 
     boolean isListed(PublishedApp app, AppVersion version) {

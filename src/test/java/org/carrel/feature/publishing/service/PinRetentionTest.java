@@ -92,6 +92,34 @@ class PinRetentionTest {
     }
 
     @Test
+    void an_item_with_a_pasted_key_keeps_the_version_in_a_variable_until_the_variable_changes() throws Exception {
+        keep(2);
+        setVariable("CONNECT_API_KEY", "pasted");
+        setVariable("MODEL", "_rev" + first.id());
+        deploy(api, "code");
+        AppVersion fourth = write(3);
+        awaitReadable(4, 3, 1);
+        setVariable("MODEL", Integer.toString(fourth.id()));
+        write(3);
+        awaitReadable(7, 6, 4);
+    }
+
+    @Test
+    void an_item_keeps_the_versions_that_were_last_read_with_its_pasted_key() throws Exception {
+        keep(2);
+        setVariable("ANY_NAME", "pasted");
+        deploy(api, "code");
+        AppVersion second = write(1);
+        readWithKey("pasted", first);
+        readWithKey("pasted", second);
+        readWithKey("another", write(1));
+        write(3);
+        awaitReadable(6, 5, 2, 1);
+        publishing().delete(ADA, api);
+        awaitReadable(6, 5);
+    }
+
+    @Test
     void owners_choose_the_number_of_versions_and_expired_versions_never_return() throws Exception {
         write(9);
         keep(12);
@@ -132,6 +160,15 @@ class PinRetentionTest {
 
     private void read(AppVersion reader, AppVersion version, String path) {
         lab.node(2).pins.recordRead(Principal.ofItem(api, reader.id()), seen(), version, path);
+    }
+
+    private void readWithKey(String key, AppVersion version) {
+        lab.node(2).pins.recordReadWithKey(new SecretValue(key), seen(), version, "/model.rds");
+        lab.replicate();
+    }
+
+    private void setVariable(String name, String value) throws Exception {
+        publishing().setVariables(ADA, api, Map.of(name, Optional.of(new SecretValue(value))));
     }
 
     private PublishedApp seen() {
