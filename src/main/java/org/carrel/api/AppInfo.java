@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param jobs true if the app runs jobs
 /// @param content the type, owners and date of a published item; absent for other apps
 /// @param engine `kubernetes` or `slurm`, if the app runs there
+/// @param updateError present if the app still runs from its previous files, because an update has failed. Only
+///     administrators and the app's managers get the cause
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AppInfo(
         String id,
@@ -44,7 +46,8 @@ public record AppInfo(
         @Nullable Instant runFailedAt,
         @Nullable Boolean jobs,
         @Nullable ContentInfo content,
-        @Nullable String engine) {
+        @Nullable String engine,
+        @Nullable String updateError) {
     /// @param type `app`, `api`, `report`, `script`, `page` or `pin`
     /// @param updated when the current version was uploaded, or when it last produced an output
     public record ContentInfo(String type, List<String> owners, Instant updated) {}

@@ -39,10 +39,16 @@ final class AppsCommand extends ApiCommand {
                     List.of("APP", "KIND", "TITLE", "USUAL START", "STATE"),
                     apps.stream().map(AppsCommand::row).toList());
         // The state is the last column and contains spaces, so another column would break scripts.
-        for (AppInfo each : apps)
-            if (!server.json && each.runFailedAt() != null)
-                environment().err().println("The last run of " + each.id() + " failed.");
+        if (!server.json) apps.forEach(this::printFailures);
         return ExitCode.OK.code();
+    }
+
+    private void printFailures(AppInfo each) {
+        if (each.runFailedAt() != null) environment().err().println("The last run of " + each.id() + " failed.");
+        String cause = each.updateError();
+        if (cause != null)
+            printlnError(Formatting.clean(
+                    each.id() + " is still using its previous files because the update failed: " + cause));
     }
 
     private int listChoices(String name) throws IOException, CommandException {

@@ -182,6 +182,18 @@ class CommandsTest {
     }
 
     @Test
+    void the_list_of_apps_shows_a_failed_update_and_gives_administrators_the_cause() {
+        server.fixture.agent.updateErrors.put(new AppId("faithful"), "no network here");
+        assertThat(run("apps")).isZero();
+        assertThat(errors())
+                .contains("faithful is still using its previous files")
+                .doesNotContain("no network here");
+        environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
+        assertThat(run("apps")).isZero();
+        assertThat(errors()).contains("the update failed: no network here");
+    }
+
+    @Test
     void an_apps_options_can_be_listed_and_selected() {
         Choice size = new Choice(
                 "size",

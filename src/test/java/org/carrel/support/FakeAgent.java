@@ -465,6 +465,13 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         return Optional.ofNullable(published.get(session.app()));
     }
 
+    public final Map<AppId, String> updateErrors = new java.util.concurrent.ConcurrentHashMap<>();
+
+    @Override
+    public Optional<String> updateError(AppId id) {
+        return Optional.ofNullable(updateErrors.get(id));
+    }
+
     public final Map<AppId, Logo> logos = new java.util.concurrent.ConcurrentHashMap<>();
 
     @Override

@@ -103,6 +103,7 @@ final class PortalSampleData {
                         null,
                         null,
                         null,
+                        null,
                         null));
     }
 
@@ -124,6 +125,7 @@ final class PortalSampleData {
                 null,
                 typicalStartMs,
                 category,
+                null,
                 null,
                 null,
                 null,

@@ -120,6 +120,11 @@ public interface AppCatalog {
         return Optional.empty();
     }
 
+    /// Returns why an update failed on this node, if the app still runs from its previous files.
+    default Optional<String> updateError(AppId id) {
+        return Optional.empty();
+    }
+
     /// Returns the logo that an administrator or an owner provided for the app.
     default Optional<Logo> logo(AppId id) {
         return Optional.empty();

@@ -69,6 +69,11 @@ public abstract class ForwardingAppCatalog implements AppCatalog {
     }
 
     @Override
+    public Optional<String> updateError(AppId id) {
+        return delegate.updateError(id);
+    }
+
+    @Override
     public boolean awaitEnvironment(App app, Duration wait) throws IOException, InterruptedException {
         return delegate.awaitEnvironment(app, wait);
     }

@@ -107,6 +107,12 @@ final class BranchCheckouts {
         return new CheckoutStatus(files().isPresent(), wanted.live().filter(prepared::contains), prepared, failures);
     }
 
+    /// Returns why a commit could not be prepared. While the app has no files, `entry` reports that instead.
+    Optional<String> updateError() {
+        CheckoutStatus status = status();
+        return status.failures().values().stream().findFirst().filter(_ -> status.isServing());
+    }
+
     /// Prepares the commits that the cluster needs.
     /// @param isConfigured whether the app still has these settings
     void update(Preparation preparation, BooleanSupplier isConfigured) throws InterruptedException {

@@ -189,6 +189,13 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     }
 
     @Override
+    public Optional<String> updateError(AppId id) {
+        BranchCheckouts branch = branches.get(id);
+        Optional<String> error = branch != null ? branch.updateError() : Optional.ofNullable(updateErrors.get(id));
+        return error.filter(_ -> delegate.definition(id).flatMap(App::source).isPresent());
+    }
+
+    @Override
     public List<Alert> activeAlerts() {
         Set<AppId> offered = delegate.entries().stream()
                 .map(Entry::app)

@@ -181,7 +181,14 @@ public record AppResources(
                         .listing(app.id())
                         .map(it -> new AppInfo.ContentInfo(it.type(), it.owners(), it.updated()))
                         .orElse(null),
-                app.engine().orElse(null));
+                app.engine().orElse(null),
+                updateError(app, caller).orElse(null));
+    }
+
+    /// The cause can quote the output of the app's `prepare` command.
+    private Optional<String> updateError(App app, Principal caller) {
+        boolean showsCause = app.audience().isManagedBy(caller);
+        return appCatalog.updateError(app.id()).map(it -> showsCause ? it : "an administrator can see the cause");
     }
 
     /// Returns an error message if no node is large enough for the app. If the app offers choices, such as the
@@ -205,6 +212,7 @@ public record AppResources(
                 logoUrl(app.id()),
                 null,
                 app.category().orElse(null),
+                null,
                 null,
                 null,
                 null,

@@ -148,10 +148,12 @@ class DownloadingAppCatalogTest {
             assertThat(appSources.activeAlerts().getFirst().what())
                     .isEqualTo(
                             "show is still using its previous files because the update failed: could not download the app's files: Error: no network here");
+            assertThat(appSources.updateError(new AppId("show")).orElseThrow()).endsWith("no network here");
             assertThat(directory(appSources)).contains(former);
             assertThat(problem(appSources, "show")).isEmpty();
             deploy(appSources, 2);
             assertThat(appSources.activeAlerts()).isEmpty();
+            assertThat(appSources.updateError(new AppId("show"))).isEmpty();
         }
     }
 
