@@ -230,6 +230,10 @@ final class RunCommand extends ApiCommand {
     private int exitStatusOf(SessionInfo ended) {
         endLine();
         if (server.json) printJson(ended);
+        Optional.ofNullable(ended.job())
+                .map(JobInfo::duplicates)
+                .ifPresent(ids -> printlnError("Because of a network failure, the same request also started job "
+                        + Formatting.clean(String.join(", ", ids)) + ". Check the results of both."));
         int status = Optional.ofNullable(ended.job()).map(JobInfo::exitStatus).orElse(ExitCode.FAILED.code());
         if (status != 0) printlnError("The job has ended: " + Formatting.clean(String.valueOf(ended.reason())));
         return status;

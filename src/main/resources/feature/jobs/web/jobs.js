@@ -135,7 +135,8 @@ function stateLabel(job) {
 function stateCell(job) {
   const state = stateOf(job);
   const detail = detailOf(job);
-  return [h(`span.chip.${CHIPS[state] ?? state}`, {}, stateLabel(job)), detail && h("span.detail.soft", {}, detail)];
+  const duplicates = job.job.duplicates && h("span.detail", {}, t("jobs.duplicates", { ids: job.job.duplicates.join(", ") }));
+  return [h(`span.chip.${CHIPS[state] ?? state}`, {}, stateLabel(job)), detail && h("span.detail.soft", {}, detail), duplicates];
 }
 
 /** @param {Job} job */

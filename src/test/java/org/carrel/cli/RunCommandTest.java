@@ -95,6 +95,12 @@ class RunCommandTest {
     }
 
     @Test
+    void names_a_duplicate_of_the_job() throws Exception {
+        responses.addAll(List.of(RUNNING, STOPPED.replace("60", "60, \"duplicates\": [\"k\"]"), ""));
+        assertThat(run("--wait lab -- fit").assertExit(1).errors()).contains("also started job k.");
+    }
+
+    @Test
     void a_job_without_an_exit_status_is_a_failure() throws Exception {
         responses.addAll(List.of(RUNNING, STOPPED, ""));
         assertThat(run("--wait lab -- fit").assertExit(1).errors()).contains("stopped by root");

@@ -3,6 +3,7 @@ package org.carrel.domain.session;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Job;
@@ -136,6 +137,18 @@ public record Session(
 
     public boolean isJob() {
         return job().isPresent();
+    }
+
+    /// Returns the other jobs that this job's request has started. A request that reaches both sides of a
+    /// partition starts a job on each side (docs/adr/0122).
+    public List<SessionId> duplicatesAmong(Stream<Session> candidates) {
+        if (!isJob()) return List.of();
+        return candidates
+                .filter(it -> it.isJob() && it.key.equals(key) && !it.id.equals(id))
+                .map(Session::id)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /// Returns the status of a job that has ended by itself. A short job does so without ever being ready.

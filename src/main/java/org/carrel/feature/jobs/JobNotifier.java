@@ -124,7 +124,9 @@ final class JobNotifier implements AutoCloseable {
             add(job);
             return;
         }
-        Optional<Mail> mail = parts.mail.about(job);
+        View view = parts.gateways.views().current();
+        Optional<Mail> mail =
+                parts.mail.about(job, job.duplicatesAmong(view.table().ofKey(job.key())));
         try {
             if (mail.isPresent()) server.send(mail.get());
         } catch (IOException failed) {

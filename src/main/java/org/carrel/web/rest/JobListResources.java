@@ -59,7 +59,7 @@ public record JobListResources(History history, Views views, SessionMapper mappe
                         past.sessions().stream()
                                 .filter(it -> view.session(it.id()).isEmpty()))
                 .sorted(Comparator.comparing(Session::since).reversed())
-                .map(job -> mapper.toInfo(job, view, viewer))
+                .map(job -> mapper.toInfo(job, view, past.sessions(), viewer))
                 .toList();
         return ApiCall.json(
                 200,
@@ -73,7 +73,22 @@ public record JobListResources(History history, Views views, SessionMapper mappe
                 .filter(it ->
                         it.isJob() && (apiCall.owns(it) || apiCall.caller().isAdmin()))
                 .orElseThrow(() -> apiCall.refuse(404, "job not found; see " + ApiProtocol.JOBS + " for your jobs"));
-        return ApiCall.json(200, mapper.toInfo(job, view, mapper.viewerOf(apiCall)));
+        // Clients poll a running job, so only the last response is worth a search on all nodes.
+        List<Session> past = job.state().isLive() ? List.of() : endedWithKeyOf(job);
+        return ApiCall.json(200, mapper.toInfo(job, view, past, mapper.viewerOf(apiCall)));
+    }
+
+    private List<Session> endedWithKeyOf(Session job) throws InterruptedException {
+        HistoryQuery query = new HistoryQuery(
+                Optional.of(job.owner()),
+                Optional.of(job.app()),
+                Optional.empty(),
+                Instant.EPOCH,
+                HistoryQuery.LATEST,
+                HistoryQuery.MAX_LIMIT);
+        return history.withoutWaiting()
+                .search(query, it -> it.key().equals(job.key()), MAX_ENDED_JOBS)
+                .sessions();
     }
 
     private Optional<Session> find(ApiCall apiCall, View view) throws InterruptedException {

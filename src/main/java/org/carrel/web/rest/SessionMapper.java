@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.carrel.api.JobInfo;
 import org.carrel.api.OutOfMemoryInfo;
 import org.carrel.api.ProgressInfo;
@@ -64,6 +65,11 @@ public record SessionMapper(
     }
 
     public SessionInfo toInfo(Session session, View view, Viewer viewer) {
+        return toInfo(session, view, List.of(), viewer);
+    }
+
+    /// @param past ended jobs that the view may no longer have, among which the session may have duplicates
+    SessionInfo toInfo(Session session, View view, List<Session> past, Viewer viewer) {
         PortalAddress portal = viewer.portal();
         Optional<Instant> unreachableSince =
                 session.state().isLive() ? view.unreachableSince(session) : Optional.empty();
@@ -117,16 +123,21 @@ public record SessionMapper(
                 orNull(sleep.map(Sleep::swapBytes)),
                 orNull(sample.filter(Sample::isOutdated).map(_ -> true)),
                 reasonMessage(session),
-                orNull(session.job().map(job -> toInfo(job, session, viewer.principal()))));
+                orNull(session.job().map(job -> toInfo(job, session, view, past, viewer.principal()))));
     }
 
-    private static JobInfo toInfo(Job job, Session session, Principal viewer) {
+    private static JobInfo toInfo(Job job, Session session, View view, List<Session> past, Principal viewer) {
+        List<SessionId> duplicates =
+                session.duplicatesAmong(Stream.concat(view.table().ofKey(session.key()), past.stream()));
         boolean showsCommand = viewer.isAdmin() || viewer.user().equals(session.owner());
         return new JobInfo(
                 showsCommand ? job.command() : null,
                 showsCommand ? job.directory() : null,
                 job.timeLimit().toSeconds(),
-                orNull(session.jobExitStatus()));
+                orNull(session.jobExitStatus()),
+                duplicates.isEmpty()
+                        ? null
+                        : duplicates.stream().map(SessionId::value).toList());
     }
 
     public static @Nullable Message reasonMessage(Session session) {

@@ -67,7 +67,7 @@ class JobNotifierTest {
 
     @Test
     void the_email_has_the_status_and_a_link_but_no_arguments_or_output() {
-        Mail written = mail.about(job(1, FAILED)).orElseThrow();
+        Mail written = mailAbout(job(1, FAILED)).orElseThrow();
         assertThat(written.subject()).isEqualTo("Job failed: fit.R");
         assertThat(written.text())
                 .contains("Exit status: 3", "https://lab.example/jobs?job=" + ManySessions.id(1))
@@ -75,19 +75,27 @@ class JobNotifierTest {
     }
 
     @Test
+    void the_email_links_to_a_duplicate_of_the_job() {
+        assertThat(mail.about(job(1, FAILED), List.of(ManySessions.id(2)))
+                        .orElseThrow()
+                        .text())
+                .contains("also started another job", "jobs?job=" + ManySessions.id(2));
+    }
+
+    @Test
     void owners_get_no_email_about_their_own_stop() {
-        assertThat(mail.about(job(1, new End.Stopped("ada")))).isEmpty();
-        assertThat(mail.about(job(1, new End.Stopped("root"))))
+        assertThat(mailAbout(job(1, new End.Stopped("ada")))).isEmpty();
+        assertThat(mailAbout(job(1, new End.Stopped("root"))))
                 .map(Mail::subject)
                 .contains("Job stopped: fit.R");
     }
 
     @Test
     void a_disabled_user_and_a_new_user_of_the_same_name_get_no_email() {
-        assertThat(mail.about(job(1, FAILED).boundTo(Optional.of(AccountId.derived(new UserId("ben"), 0)))))
+        assertThat(mailAbout(job(1, FAILED).boundTo(Optional.of(AccountId.derived(new UserId("ben"), 0)))))
                 .isEmpty();
         status = new UserStatus.Disabled();
-        assertThat(mail.about(job(1, FAILED))).isEmpty();
+        assertThat(mailAbout(job(1, FAILED))).isEmpty();
     }
 
     @Test
@@ -125,6 +133,10 @@ class JobNotifierTest {
                 (claim, writer, random) -> claim.isDone() || random.nextInt(5) == 0
                         ? claim.done()
                         : new MailClaim(claim.number() + 1, writer, claim.endedAt(), false));
+    }
+
+    private Optional<Mail> mailAbout(Session job) {
+        return mail.about(job, List.of());
     }
 
     private void awaitDone(int job) throws Exception {

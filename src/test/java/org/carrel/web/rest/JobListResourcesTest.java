@@ -26,6 +26,17 @@ class JobListResourcesTest {
     }
 
     @Test
+    void two_jobs_of_one_request_name_each_other() throws Exception {
+        fixture.agent.end(job, new End.Exited(0, List.of()));
+        assertThat(duplicatesAt(ApiProtocol.JOBS)).isEmpty();
+
+        // The fake gives all of a user's jobs the same key.
+        SessionId second = fixture.agent.startJob("ada");
+        assertThat(duplicatesAt(ApiProtocol.JOBS)).containsExactlyInAnyOrder(job.value(), second.value());
+        assertThat(duplicatesAt(ApiProtocol.JOBS + "/" + job)).containsExactly(second.value());
+    }
+
+    @Test
     void only_the_owner_and_administrators_find_a_job() throws Exception {
         assertThat(List.of(status("ada"), status("ben"), status("root", "admin")))
                 .containsExactly(200, 404, 200);
@@ -37,6 +48,12 @@ class JobListResourcesTest {
         assertThat(status("ada")).isEqualTo(404);
         fixture.agent.addAbsentMember(new NodeName("n2"));
         assertThat(status("ada")).isEqualTo(503);
+    }
+
+    private List<String> duplicatesAt(String path) throws Exception {
+        return RestApiFixture.body(fixture.send(TestRequest.get(path).as("ada"))).findValues("duplicates").stream()
+                .map(ids -> ids.get(0).asText())
+                .toList();
     }
 
     private int status(String user, String... groups) throws Exception {
