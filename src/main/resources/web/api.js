@@ -15,10 +15,11 @@ let confirmation = confirmedElsewhere() || storedConfirmation();
 
 /** What the API answered instead of success: a sentence with the next step, and a word where scripts may go by it. */
 export class Trouble extends Error {
-  constructor(status, message, word = "") {
+  constructor(status, message, word = "", values = {}) {
     super(message);
     this.status = status;
     this.word = word;
+    this.values = values;
   }
 }
 
@@ -159,7 +160,7 @@ export async function answerOf(answer) {
   const problem = await answer.json().catch(() => ({}));
   const sentence = problem.detail || problem.title || t("trouble.status", { status });
   const words = problem.detailMessage && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(problem.detailMessage);
-  throw new Trouble(status, words || sentence, (problem.type ?? "").replace("urn:carrel:", ""));
+  throw new Trouble(status, words || sentence, (problem.type ?? "").replace("urn:carrel:", ""), problem.detailMessage?.values);
 }
 
 /** A refusal that was expected comes as 200: ExpectedRefusals.java. */

@@ -44,7 +44,7 @@ export function returnFeedback(path, student) {
   const options = ["subfolders", "same"].map((value) => h("option", { value }, t(`work.layout.${value}`)));
   const layout = !student && labeled("layout", h("select", { name: "layout" }, options));
   const title = student ? t("work.return-title", { name: student.label }) : t("work.return-all");
-  return ask(title, t("work.return"), [folderField("feedback"), layout], (values) => send(`${path}/feedback`, { folder: values.folder, user: student?.user, subfolders: values.layout === "subfolders" }));
+  return ask(title, t("work.return"), [folderField("feedback"), layout], (values) => send(`${path}/feedback`, { folder: values.folder, confirm: values.confirm, user: student?.user, subfolders: values.layout === "subfolders" }));
 }
 
 /**
@@ -67,9 +67,10 @@ async function send(path, request) {
  */
 function ask(title, verb, fields, save) {
   const problem = h("p", { role: "alert" });
+  const confirmation = h("div");
   const submit = h("button.primary", {}, verb);
   const cancel = h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.cancel"));
-  const form = h("form", { onsubmit }, fields, problem, h("div.row.end", {}, cancel, submit));
+  const form = h("form", { onsubmit }, fields, problem, confirmation, h("div.row.end", {}, cancel, submit));
   const box = dialog(title, form);
   return new Promise((resolve) => box.addEventListener("close", resolve));
 
@@ -82,11 +83,18 @@ function ask(title, verb, fields, save) {
       box.close();
       if (typeof next === "function") next();
     } catch (error) {
-      problem.textContent = /** @type {Error} */ (error).message;
+      const { message, word, values } = /** @type {Info} */ (error);
+      problem.textContent = message;
+      confirmation.replaceChildren(word === "unconfirmed-files" ? confirmBox(values.code) : "");
       submit.disabled = false;
       submit.focus();
     }
   }
+}
+
+/** @param {string} code identifies the files that the server has refused */
+function confirmBox(code) {
+  return h("label.check", {}, h("input", { type: "checkbox", name: "confirm", value: code }), t("work.confirm-files"));
 }
 
 /** @param {string} local */

@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
 /// @param folder the folder's path in your home directory
 /// @param deadline when to collect the students' work; by default, it is only collected on request
 /// @param start when to hand out the folder; by default, now
+/// @param confirm the code from the error `unconfirmed-files`, to send the files that the error lists
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AssignmentRequest(
         String name,
         String folder,
         @Nullable Instant deadline,
-        @Nullable Instant start) {}
+        @Nullable Instant start,
+        @Nullable String confirm) {
+    public AssignmentRequest(String name, String folder, @Nullable Instant deadline, @Nullable Instant start) {
+        this(name, folder, deadline, start, null);
+    }
+}

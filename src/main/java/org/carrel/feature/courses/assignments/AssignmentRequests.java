@@ -113,6 +113,8 @@ record AssignmentRequests(
             return step.run();
         } catch (IllegalArgumentException invalid) {
             throw call.refuse(400, Message.of("work.invalid-folder", "folder: {why}", Message.from(invalid)));
+        } catch (DisclosureGuard.Unconfirmed unconfirmed) {
+            throw call.refuse(unconfirmed.status, "unconfirmed-files", unconfirmed.message());
         } catch (IOException failed) {
             throw call.refuse(
                     409, Message.of("work.not-saved", "could not hand out the folder: {why}", Message.from(failed)));

@@ -131,8 +131,8 @@ record AssignmentResources(
                             MAX_RECORDS_PER_COURSE));
         var definition = Assignment.Definition.of(
                 unusedId(), course, storage.rosters().titleOf(course).orElse(""), name, author, time.instant());
-        AssignmentRequests.saveFolder(
-                call, () -> folders.saveHandout(definition, Objects.requireNonNullElse(request.folder(), "")));
+        String path = Objects.requireNonNullElse(request.folder(), "");
+        AssignmentRequests.saveFolder(call, () -> folders.saveHandout(definition, path, request.confirm()));
         Assignment assignment = Assignment.of(definition, request.deadline(), requests.node());
         return respond(
                 201,

@@ -36,7 +36,8 @@ public final class Assignments {
         jobs = List.of(handouts, supplements, new WorkCollector(storage, sync, baselines, time, audit), sync);
 
         var requests = new AssignmentRequests(storage.store(), storage.rosters(), node, time, audit);
-        var folders = new StaffFolders(storage, sync, baselines, time);
+        var guard = new DisclosureGuard(storage, new PersonalFiles(storage, baselines));
+        var folders = new StaffFolders(storage, sync, baselines, guard, time);
         var mapper = new AssignmentMapper(storage, handouts, supplements, apps, time);
         routes.addAll(new AssignmentResources(requests, storage.store(), storage, folders, mapper, time).routes());
         routes.addAll(new StudentResources(requests, storage, baselines, mapper).routes());

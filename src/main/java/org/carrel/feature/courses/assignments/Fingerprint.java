@@ -29,6 +29,11 @@ record Fingerprint(long path, long content, long modifiedSecond, boolean isGener
                 GENERATED.matcher(file.path().value()).matches());
     }
 
+    /// Returns false for generated files and installed packages, which are the same for many users.
+    static boolean canBeWork(String path) {
+        return !GENERATED.matcher(path).matches() && !SelectedEntries.isInLibrary(path);
+    }
+
     static long hash(HomePath path) {
         return ByteBuffer.wrap(Digests.sha256(path.value())).getLong();
     }

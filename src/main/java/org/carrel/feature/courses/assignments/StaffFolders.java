@@ -6,43 +6,50 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.carrel.domain.Require;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
+import org.carrel.feature.courses.assignments.DisclosureGuard.Recipients;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
+import org.jspecify.annotations.Nullable;
 
 /// Saves the files that a staff member hands out or returns. Students get the saved copy, and so never what the author
 /// adds later, such as solutions. The methods throw `IllegalArgumentException` if the files are not suitable.
-record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader baselines, InstantSource time) {
+record StaffFolders(
+        CourseStorage storage,
+        CourseFileSync sync,
+        BaselineReader baselines,
+        DisclosureGuard guard,
+        InstantSource time) {
     private static final int MAX_CORRECTIONS = 20;
     private static final int MAX_FEEDBACK_PER_STUDENT = 20;
     private static final int MAX_NAMES = 20;
+    private static final Optional<Recipients> WHOLE_CLASS = Optional.of(new Recipients.WholeClass());
 
     /// A file or folder in the author's home that is within its limits.
     /// @param hashes the hash of each file's content, by path
     private record Source(FilePlace place, boolean isFile, Map<String, Long> hashes, List<String> leftOut) {}
 
-    CourseFile saveHandout(Assignment.Definition assignment, String typedPath)
+    CourseFile saveHandout(Assignment.Definition assignment, String typedPath, @Nullable String confirmation)
             throws IOException, InterruptedException {
         CourseFile handout = CourseFile.handout(assignment);
-        save(read(assignment, assignment.author(), typedPath, FolderLimit.HANDOUT), handout);
+        Source source = read(assignment, assignment.author(), typedPath, FolderLimit.HANDOUT);
+        guard.check(assignment.course(), source.place(), FolderLimit.HANDOUT, _ -> WHOLE_CLASS, confirmation);
+        save(source, handout);
         return handout;
     }
 
     /// Saves the files that are new or differ from the handout.
-    Supplement saveCorrection(Assignment assignment, AccountId author, String typedPath)
+    Supplement saveCorrection(Assignment assignment, AccountId author, String typedPath, @Nullable String confirmation)
             throws IOException, InterruptedException {
         Require.require(
                 storage.store().correctionsOf(assignment).size() < MAX_CORRECTIONS,
@@ -62,6 +69,12 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
         Supplement correction = Supplement.of(assignment, author, time.instant(), Map.of(), names);
         // This refuses a name that would be too long with its label.
         changed.values().forEach(it -> correction.correctedName(it.value()));
+        guard.check(
+                assignment.course(),
+                source.place(),
+                FolderLimit.HANDOUT,
+                path -> WHOLE_CLASS.filter(_ -> changed.containsKey(path)),
+                confirmation);
         CourseFile file = CourseFile.supplement(assignment, correction);
         source.place().copyFiles(storage.homes().files(), changed, author, file.path());
         copyToStorage(source.leftOut(), file);
@@ -90,11 +103,11 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
             AccountId author,
             String typedPath,
             List<CourseMember> students,
-            boolean hasSubfolders)
+            boolean hasSubfolders,
+            @Nullable String confirmation)
             throws IOException, InterruptedException {
         Source source = read(assignment.definition(), author, typedPath, FolderLimit.FEEDBACK);
         Set<String> paths = source.hashes().keySet();
-        if (!hasSubfolders) requireNoPersonalFolders(assignment, source, students);
         Map<String, String> recipients = new HashMap<>();
         List<AccountId> everEnrolled = storage.store().allStudents(assignment);
         List<Supplement> earlier = storage.store().supplementsOf(assignment);
@@ -125,6 +138,12 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
                 hasSubfolders
                         ? Message.of("work.no-subfolders", "no subfolder with files has the user name of a student")
                         : Message.of("work.no-feedback", "there are no files to return, or no students"));
+        guard.check(
+                assignment.course(),
+                source.place(),
+                FolderLimit.FEEDBACK,
+                path -> recipientsOf(path, students, hasSubfolders),
+                confirmation);
         Supplement feedback = Supplement.of(assignment, author, time.instant(), recipients, List.of());
         save(source, CourseFile.supplement(assignment, feedback));
         return feedback;
@@ -134,19 +153,11 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
         return !other.equals(student.account()) && other.originalName().equals(student.user());
     }
 
-    /// One wrong choice in the form would otherwise give students the marked work of their classmates.
-    private void requireNoPersonalFolders(Assignment assignment, Source source, List<CourseMember> recipients) {
-        Set<String> names = source.hashes().keySet().stream()
-                .flatMap(it -> Stream.of(it.split("/")))
-                .collect(Collectors.toCollection(HashSet::new));
-        names.addAll(List.of(source.place().path().value().split("/")));
-        for (CourseMember student : storage.rosters().students(assignment.course()))
-            Require.require(
-                    !names.contains(student.user().externalName()) || recipients.equals(List.of(student)),
-                    Message.of(
-                            "work.personal-folder",
-                            "another student would get the folder {user}; return one subfolder to each student, or rename that folder",
-                            student.user().externalName()));
+    private static Optional<Recipients> recipientsOf(String path, List<CourseMember> students, boolean hasSubfolders) {
+        List<CourseMember> recipients = students.stream()
+                .filter(it -> !hasSubfolders || path.startsWith(it.user().externalName() + "/"))
+                .toList();
+        return recipients.isEmpty() ? Optional.empty() : Optional.of(new Recipients.Only(recipients));
     }
 
     /// Checks the limits before anything is written.

@@ -17,13 +17,18 @@ import org.jspecify.annotations.Nullable;
 /// Provides the REST endpoints that correct a handout and return feedback.
 record SupplementResources(AssignmentRequests requests, StaffFolders folders) {
     /// @param folder a folder in your home directory with the layout of the handout, or one file
-    public record CorrectionRequest(String folder) {}
+    /// @param confirm the code from the error `unconfirmed-files`, to send the files that the error lists
+    public record CorrectionRequest(String folder, @Nullable String confirm) {}
 
     /// @param folder a file or folder in your home directory
     /// @param user the only student who gets the feedback; by default, all students get it
     /// @param subfolders whether each student gets only the subfolder that has their user name
+    /// @param confirm the code from the error `unconfirmed-files`, to send the files that the error lists
     public record FeedbackRequest(
-            String folder, @Nullable String user, @Nullable Boolean subfolders) {}
+            String folder,
+            @Nullable String user,
+            @Nullable Boolean subfolders,
+            @Nullable String confirm) {}
 
     /// @param students the number of students who will get the files
     /// @param skipped the students who have no subfolder, and get nothing
@@ -45,10 +50,10 @@ record SupplementResources(AssignmentRequests requests, StaffFolders folders) {
     private Answer correct(ApiCall call) throws IOException, InterruptedException {
         Assignment assignment = requests.requireAssignment(call);
         AccountId author = requests.requireStaffAccount(call, assignment.course());
-        String path =
-                Objects.requireNonNullElse(call.body(CorrectionRequest.class).folder(), "");
-        Supplement correction =
-                AssignmentRequests.saveFolder(call, () -> folders.saveCorrection(assignment, author, path));
+        CorrectionRequest request = call.body(CorrectionRequest.class);
+        String path = Objects.requireNonNullElse(request.folder(), "");
+        Supplement correction = AssignmentRequests.saveFolder(
+                call, () -> folders.saveCorrection(assignment, author, path, request.confirm()));
         return send(
                 assignment,
                 correction,
@@ -67,7 +72,7 @@ record SupplementResources(AssignmentRequests requests, StaffFolders folders) {
         String path = Objects.requireNonNullElse(request.folder(), "");
         boolean hasSubfolders = Objects.requireNonNullElse(request.subfolders(), false);
         Supplement feedback = AssignmentRequests.saveFolder(
-                call, () -> folders.saveFeedback(assignment, author, path, students, hasSubfolders));
+                call, () -> folders.saveFeedback(assignment, author, path, students, hasSubfolders, request.confirm()));
         Audit.Entry entry = requests.auditEntry(call, "return-feedback", assignment);
         return send(
                 assignment,

@@ -117,6 +117,7 @@ public final class AssignmentFixture implements CourseRosters {
         Assignment assignment = Assignment.of(definition, clock.instant(), new NodeName("n1"));
         files.put("lea/" + definition.handoutFolder().value() + "/sheet.R", "sheet");
         files.put("s1/" + definition.studentFolder().value() + "/sheet.R", "answer");
+        files.put("lea/marks/comment", "good");
         if (route.id().equals("scheduleHandout"))
             first.store.schedule(assignment, clock.instant().plusSeconds(60));
         else first.store.change(assignment, (it, _) -> it);
@@ -136,7 +137,8 @@ public final class AssignmentFixture implements CourseRosters {
         return Optional.of(
                 switch (route.id()) {
                     case "handOut" -> request.json(Json.text(Map.of("name", "Week 1", "folder", "week1")));
-                    case "correctHandout", "returnFeedback" -> request.json(Json.text(Map.of("folder", "week1")));
+                    case "correctHandout" -> request.json(Json.text(Map.of("folder", "week1")));
+                    case "returnFeedback" -> request.json(Json.text(Map.of("folder", "marks")));
                     default -> request;
                 });
     }

@@ -1,0 +1,188 @@
+package org.carrel.feature.courses.assignments;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.base.Digests;
+import org.carrel.domain.Excerpts;
+import org.carrel.domain.text.Message;
+import org.carrel.domain.user.AccountId;
+import org.carrel.feature.courses.api.CourseMember;
+import org.carrel.feature.files.api.FileEntries;
+import org.carrel.feature.files.api.FileEntry;
+import org.carrel.feature.files.api.FileTree;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps one student's work and feedback from the other students. Nothing that students have received can be
+/// withdrawn, so every handout, correction and feedback passes this check first (ADR 137).
+record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
+    private static final int MAX_LISTED_FILES = 30;
+    private static final int MAX_LISTED_LENGTH = 120;
+    private static final int CODE_BYTES = 6;
+
+    /// The students who get a file.
+    sealed interface Recipients {
+        /// This includes the students who join later.
+        record WholeClass() implements Recipients {}
+
+        record Only(List<CourseMember> students) implements Recipients {}
+    }
+
+    /// The files must not be sent unless the staff member repeats the request with the code in the message.
+    static final class Unconfirmed extends IOException implements Message.Carrier {
+        final int status;
+        private final Message message;
+
+        Unconfirmed(int status, Message message) {
+            super(message.text());
+            this.status = status;
+            this.message = message;
+        }
+
+        @Override
+        public Message message() {
+            return message;
+        }
+    }
+
+    /// @param folder the files, in their author's home
+    /// @param recipientsOf returns who gets the file with this path, or empty if the file is not sent
+    /// @param confirmation the code of an earlier refusal
+    void check(
+            String course,
+            FilePlace folder,
+            FolderLimit limit,
+            Function<String, Optional<Recipients>> recipientsOf,
+            @Nullable String confirmation)
+            throws IOException, InterruptedException {
+        List<OutgoingFile> files = scan(folder, limit, recipientsOf);
+        List<Assignment> known = assignmentsKnownTo(folder.account(), course);
+        PersonalFiles.Found found = personalFiles.find(
+                known, files.stream().flatMap(it -> it.contents().stream()).collect(Collectors.toSet()));
+        Set<String> names = studentNames(course, known);
+        List<OutgoingFile> personal = files.stream()
+                .filter(it -> discloses(
+                        it, folder, recipientsOf.apply(it.path()).orElseThrow(), found.owners(), names))
+                .toList();
+        if (!personal.isEmpty()) {
+            String code = codeOf(personal);
+            if (!code.equals(confirmation)) throw new Unconfirmed(400, describe(personal, code));
+        } else if (!found.unread().isEmpty() && !codeOf(files).equals(confirmation))
+            throw new Unconfirmed(
+                    409,
+                    Message.of(
+                            "work.not-compared",
+                            "could not read {path} to check that the files contain no student's work; try again"
+                                    + " later, or confirm the files with the code {code}",
+                            found.unread().getFirst().path().value(),
+                            codeOf(files)));
+    }
+
+    private List<OutgoingFile> scan(
+            FilePlace folder, FolderLimit limit, Function<String, Optional<Recipients>> recipientsOf)
+            throws IOException, InterruptedException {
+        List<OutgoingFile> files = new ArrayList<>();
+        var scanner = new OutgoingFile.Scanner();
+        try (FileTree tree = folder.openTree(storage.homes().files())) {
+            FileEntries entries = limit.select(tree);
+            for (var next = entries.next(); next.isPresent(); next = entries.next()) {
+                FileEntry entry = next.get().entry();
+                String path = entry.path().value();
+                if (entry.type() == FileEntry.Type.FILE
+                        && recipientsOf.apply(path).isPresent())
+                    files.add(scanner.scan(path, next.get().content()));
+            }
+        }
+        return files;
+    }
+
+    /// Lecturers reuse last year's folders, so this includes the author's other courses, even deleted ones.
+    private List<Assignment> assignmentsKnownTo(AccountId author, String course) {
+        List<Assignment> known = new ArrayList<>();
+        storage.store().all().collect(Collectors.groupingBy(Assignment::course)).forEach((id, assignments) -> {
+            if (id.equals(course)
+                    || storage.rosters().staff(id).stream()
+                            .anyMatch(it -> it.account().equals(author))
+                    || assignments.stream().anyMatch(it -> hasCopyOf(it, author))) known.addAll(assignments);
+        });
+        return known;
+    }
+
+    private boolean hasCopyOf(Assignment assignment, AccountId author) {
+        return assignment.definition().author().equals(author)
+                || CourseFile.archives(assignment).map(storage::holderOf).anyMatch(author::equals)
+                || storage.store().supplementsOf(assignment).stream()
+                        .anyMatch(it -> it.author().equals(author));
+    }
+
+    /// Includes the students who have left the course or were removed.
+    private Set<String> studentNames(String course, List<Assignment> known) {
+        Set<String> names = new HashSet<>();
+        storage.rosters().students(course).forEach(it -> names.add(it.user().externalName()));
+        for (Assignment assignment : known)
+            if (assignment.course().equals(course))
+                for (AccountId student : storage.store().allStudents(assignment))
+                    names.add(student.originalName().externalName());
+        // A student who has become an assistant has own folders with that name.
+        storage.rosters().staff(course).forEach(it -> names.remove(it.user().externalName()));
+        return names;
+    }
+
+    private static boolean discloses(
+            OutgoingFile file,
+            FilePlace folder,
+            Recipients recipients,
+            Map<Long, Set<AccountId>> owners,
+            Set<String> studentNames) {
+        if (file.hasSummary()) return true;
+        boolean isOwn = false;
+        for (long content : file.contents()) {
+            Set<AccountId> students = owners.get(content);
+            if (students == null) continue;
+            if (!(recipients instanceof Recipients.Only(var members))
+                    || !members.stream().allMatch(it -> students.contains(it.account()))) return true;
+            isOwn = true;
+        }
+        // Marked work matches nothing until it has been returned, so only its folder's name can reveal it.
+        return !isOwn
+                && Stream.of((folder.path().value() + "/" + file.path()).split("/"))
+                        .anyMatch(name -> studentNames.contains(name) && !isOnlyFor(name, recipients));
+    }
+
+    private static boolean isOnlyFor(String name, Recipients recipients) {
+        return recipients instanceof Recipients.Only(var members)
+                && members.stream().allMatch(it -> it.user().externalName().equals(name));
+    }
+
+    /// The code depends on the contents, so it does not confirm a file that is added or changed later.
+    private static String codeOf(List<OutgoingFile> files) {
+        Map<String, List<Long>> contents = new TreeMap<>();
+        files.forEach(
+                it -> contents.put(it.path(), it.contents().stream().sorted().toList()));
+        return HexFormat.of().formatHex(Digests.sha256(contents.toString()), 0, CODE_BYTES);
+    }
+
+    private static Message describe(List<OutgoingFile> files, String code) {
+        String listed = files.stream()
+                .map(it -> Excerpts.printable(it.path(), MAX_LISTED_LENGTH))
+                .sorted()
+                .limit(MAX_LISTED_FILES)
+                .collect(Collectors.joining(", ", "", files.size() > MAX_LISTED_FILES ? ", …" : ""));
+        return Message.of(
+                "work.personal-files",
+                "students would get files that seem to be another student's work or feedback ({count}): {files};"
+                        + " remove these files, or confirm them with the code {code}",
+                files.size(),
+                listed,
+                code);
+    }
+}

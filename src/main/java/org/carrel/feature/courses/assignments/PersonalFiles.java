@@ -1,0 +1,182 @@
+package org.carrel.feature.courses.assignments;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.zip.ZipInputStream;
+import org.carrel.base.Digests;
+import org.carrel.domain.user.AccountId;
+import org.carrel.feature.files.api.FileTree;
+
+/// Finds out whose collected work or feedback a file is, by its content. It reads the archives and the feedback
+/// themselves, so it also knows those of earlier releases. They never change, so their hashes are cached.
+final class PersonalFiles {
+    /// Each hash takes 8 bytes.
+    private static final int MAX_CACHED_HASHES = 1_000_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final long EMPTY_FILE = ByteBuffer.wrap(Digests.sha256("")).getLong();
+
+    /// @param owners the students who wrote or received each personal content, by its hash. The set is empty if
+    ///     the content belongs to nobody who is known, such as a list of marks beside the students' subfolders
+    /// @param unread the archives and feedback that could not be compared
+    record Found(Map<Long, Set<AccountId>> owners, List<CourseFile> unread) {}
+
+    /// An archive or a folder of feedback, which has a part for each student.
+    /// @param read returns the hashes of the files in each part, by the part's name
+    private record Source(
+            CourseFile file, Callable<Map<String, long[]>> read, Function<String, List<AccountId>> ownersOf) {}
+
+    private final CourseStorage storage;
+    private final BaselineReader baselines;
+    private final Map<String, Map<String, long[]>> cache = new ConcurrentHashMap<>();
+
+    PersonalFiles(CourseStorage storage, BaselineReader baselines) {
+        this.storage = storage;
+        this.baselines = baselines;
+    }
+
+    /// Looks for the contents in these assignments.
+    Found find(List<Assignment> assignments, Set<Long> contents) {
+        TimeBudget budget = new TimeBudget(TIMEOUT);
+        Map<Long, Set<AccountId>> owners = new HashMap<>();
+        List<CourseFile> unread = new ArrayList<>();
+        for (List<Assignment> course : assignments.stream()
+                .collect(Collectors.groupingBy(Assignment::course))
+                .values()) {
+            Map<Long, Set<AccountId>> inCourse = new HashMap<>();
+            for (Assignment assignment : course)
+                for (Source source : sourcesOf(assignment))
+                    try {
+                        addMatches(source, hashesOf(source, budget), contents, inCourse);
+                    } catch (CourseStorage.Missing _) {
+                        // A file that is lost for good must not stop every later handout.
+                    } catch (IOException _) {
+                        if (!storage.store().stateOf(source.file()).erased()) unread.add(source.file());
+                    }
+            for (Assignment assignment : course) removeHandedOut(assignment, inCourse.keySet(), budget);
+            inCourse.forEach((content, students) ->
+                    owners.computeIfAbsent(content, _ -> new HashSet<>()).addAll(students));
+        }
+        return new Found(owners, unread);
+    }
+
+    private static void addMatches(
+            Source source, Map<String, long[]> parts, Set<Long> contents, Map<Long, Set<AccountId>> owners) {
+        parts.forEach((part, hashes) -> {
+            for (long hash : hashes)
+                if (hash != EMPTY_FILE && contents.contains(hash))
+                    owners.computeIfAbsent(hash, _ -> new HashSet<>())
+                            .addAll(source.ownersOf().apply(part));
+        });
+    }
+
+    /// The whole class has the handout and its corrections, so a student's copy of them is not personal.
+    private void removeHandedOut(Assignment assignment, Set<Long> contents, TimeBudget budget) {
+        List<CourseFile> folders = new ArrayList<>(List.of(CourseFile.handout(assignment.definition())));
+        storage.store().correctionsOf(assignment).forEach(it -> folders.add(CourseFile.supplement(assignment, it)));
+        for (CourseFile folder : folders) {
+            if (contents.isEmpty()) return;
+            try {
+                Map<String, Long> handedOut = budget.run(() -> baselines.hashesOf(folder));
+                handedOut.values().forEach(contents::remove);
+            } catch (IOException _) {
+                // The copies then count as personal, and the staff can confirm them.
+            }
+        }
+    }
+
+    private List<Source> sourcesOf(Assignment assignment) {
+        List<Source> sources = new ArrayList<>();
+        for (var entry : assignment.collections().values()) {
+            WorkCollection collection = entry.value();
+            if (!collection.hasArchive()) continue;
+            CourseFile archive = CourseFile.archive(assignment, collection);
+            sources.add(
+                    new Source(archive, () -> readArchive(archive), name -> authorsOf(assignment, collection, name)));
+        }
+        for (Supplement feedback : storage.store().supplementsOf(assignment)) {
+            if (feedback.corrects()) continue;
+            CourseFile folder = CourseFile.supplement(assignment, feedback);
+            boolean hasSubfolders = !feedback.recipients().containsValue("");
+            sources.add(
+                    new Source(folder, () -> readFeedback(folder, hasSubfolders), name -> readersOf(feedback, name)));
+        }
+        return sources;
+    }
+
+    /// An archive has only user names. The receipt tells its author from a later student with the same name.
+    private List<AccountId> authorsOf(Assignment assignment, WorkCollection collection, String name) {
+        return storage.store().allStudents(assignment).stream()
+                .filter(it -> it.originalName().externalName().equals(name))
+                .filter(it -> storage.store()
+                        .workOf(assignment, it)
+                        .receipt(collection)
+                        .isPresent())
+                .toList();
+    }
+
+    private static List<AccountId> readersOf(Supplement feedback, String subfolder) {
+        return feedback.recipients().entrySet().stream()
+                .filter(it -> it.getValue().equals(subfolder))
+                .map(it -> new AccountId(it.getKey()))
+                .toList();
+    }
+
+    private Map<String, long[]> hashesOf(Source source, TimeBudget budget) throws IOException {
+        Map<String, long[]> parts = cache.get(source.file().key());
+        if (parts != null) return parts;
+        parts = budget.run(source.read());
+        long cached = cache.values().stream()
+                .flatMap(it -> it.values().stream())
+                .mapToLong(it -> it.length)
+                .sum();
+        if (cached >= MAX_CACHED_HASHES) cache.clear();
+        cache.put(source.file().key(), parts);
+        return parts;
+    }
+
+    private Map<String, long[]> readArchive(CourseFile archive) throws IOException, InterruptedException {
+        Map<String, Set<Long>> parts = new HashMap<>();
+        try (var zip = new ZipInputStream(new BufferedInputStream(
+                storage.require(archive).open(storage.homes().files())))) {
+            for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                // The work is in `students/USER` and `recovered/USER`.
+                String[] path = entry.getName().split("/", 3);
+                if (path.length == 3 && !entry.isDirectory() && Fingerprint.canBeWork(path[2]))
+                    parts.computeIfAbsent(path[1], _ -> new HashSet<>()).add(Fingerprint.hash(zip));
+            }
+        }
+        return compact(parts);
+    }
+
+    private Map<String, long[]> readFeedback(CourseFile folder, boolean hasSubfolders)
+            throws IOException, InterruptedException {
+        Map<String, Set<Long>> parts = new HashMap<>();
+        try (FileTree tree = storage.require(folder).openTree(storage.homes().files())) {
+            Fingerprint.hashFiles(folder.limit().select(tree)).forEach((path, content) -> {
+                String part = hasSubfolders ? path.split("/", 2)[0] : "";
+                if (Fingerprint.canBeWork(path))
+                    parts.computeIfAbsent(part, _ -> new HashSet<>()).add(content);
+            });
+        }
+        return compact(parts);
+    }
+
+    private static Map<String, long[]> compact(Map<String, Set<Long>> parts) {
+        Map<String, long[]> compact = new HashMap<>();
+        parts.forEach((name, hashes) ->
+                compact.put(name, hashes.stream().mapToLong(Long::longValue).toArray()));
+        return compact;
+    }
+}

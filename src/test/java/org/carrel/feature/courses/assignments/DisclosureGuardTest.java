@@ -1,0 +1,128 @@
+package org.carrel.feature.courses.assignments;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.carrel.base.file.ZipWriter;
+import org.carrel.base.http.Answer;
+import org.carrel.web.rest.RestApiFixture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Before each test, the work of `s1` is collected, and `s1` gets feedback. A new kind of [CourseFile] must
+/// say here how it is sent.
+class DisclosureGuardTest extends AssignmentSteps {
+    @BeforeEach
+    void collectAndReturnFeedback() throws Exception {
+        handOut("s2");
+        work("s1", "task.R", "solved");
+        work("s1", "empty.R", "");
+        work("s1", "s2/review", "reviewed");
+        advance(HOUR.multipliedBy(2));
+        files.put("lea/marked/s1/comment", "failed");
+        assertThat(post(path + "/feedback", Map.of("folder", "marked", "subfolders", true))
+                        .status())
+                .isEqualTo(202);
+        advance(Duration.ofSeconds(1));
+    }
+
+    private Answer.Whole send(CourseFile.Kind kind, String source, String code) throws Exception {
+        Map<String, String> request = new HashMap<>(Map.of("folder", source, "confirm", code));
+        String target = switch (kind) {
+            case HANDOUT -> {
+                request.put("name", "Resit");
+                yield LIST;
+            }
+            case CORRECTION -> path + "/corrections";
+            case FEEDBACK -> path + "/feedback";
+            case ARCHIVE -> throw new IllegalArgumentException("students get no archives");
+        };
+        return post(target, request);
+    }
+
+    /// Returns the values of the error's message.
+    private JsonNode refusalOf(CourseFile.Kind kind, String source) throws Exception {
+        Answer.Whole answer = send(kind, source, "");
+        assertThat(answer.status()).isEqualTo(400);
+        return RestApiFixture.body(answer).at("/detailMessage/values");
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ARCHIVE")
+    void renamed_work_feedback_and_archives_of_a_former_student_need_confirmation(CourseFile.Kind kind)
+            throws Exception {
+        course.roles.remove("s1");
+        files.put("lea/next/a", "solved");
+        files.put("lea/next/b", "failed");
+        files.stored.put(
+                "lea/next/c", Objects.requireNonNull(files.stored.get(archives().getFirst())));
+        files.put("lea/next/d", Objects.requireNonNull(archive().get("summary.csv")));
+        files.stored.put("lea/next/e", zipOf("solved"));
+        files.put("lea/next/empty", "");
+        files.put("lea/next/new", "new");
+        files.put("lea/next/sheet", "task");
+        JsonNode refusal = refusalOf(kind, "next");
+        assertThat(refusal.path("files").asText()).isEqualTo("a, b, c, d, e");
+        assertThat(send(kind, "next", refusal.path("code").asText()).status()).isIn(201, 202);
+    }
+
+    @Test
+    void the_folder_of_an_assignment_is_refused_but_its_handout_can_be_used_again() throws Exception {
+        String teaching = folder.replace("/Courses/", "Teaching/");
+        assertThat(refusalOf(CourseFile.Kind.HANDOUT, teaching).path("files").asText())
+                .contains(".zip", "s1/comment")
+                .doesNotContain("handout/");
+        assertThat(send(CourseFile.Kind.HANDOUT, teaching + "handout", "").status())
+                .isEqualTo(201);
+    }
+
+    @Test
+    void a_code_does_not_confirm_a_file_that_was_added_later() throws Exception {
+        files.put("lea/next/a", "solved");
+        String code = refusalOf(CourseFile.Kind.HANDOUT, "next").path("code").asText();
+        files.put("lea/next/b", "failed");
+        assertThat(send(CourseFile.Kind.HANDOUT, "next", code).status()).isEqualTo(400);
+    }
+
+    @Test
+    void work_returns_to_its_author_but_not_through_the_subfolder_of_another_student() throws Exception {
+        Map<String, ?> request = Map.of("folder", "again", "subfolders", true);
+        files.put("lea/again/s1/task.R", "solved");
+        files.put("lea/again/s1/s2/review", "reviewed");
+        assertThat(post(path + "/feedback", request).status()).isEqualTo(202);
+        files.put("lea/again/s2/task.R", "solved");
+        assertThat(post(path + "/feedback", request).status()).isEqualTo(400);
+    }
+
+    @Test
+    void files_that_cannot_be_compared_need_confirmation() throws Exception {
+        files.put("lea/next/new", "new");
+        files.move("lea/Teaching/", "gone/");
+        files.moving.add("course");
+        Answer.Whole answer = send(CourseFile.Kind.HANDOUT, "next", "");
+        assertThat(answer.status()).isEqualTo(409);
+        String code =
+                RestApiFixture.body(answer).at("/detailMessage/values/code").asText();
+        files.moving.add("course");
+        assertThat(send(CourseFile.Kind.HANDOUT, "next", code).status()).isEqualTo(201);
+    }
+
+    private static byte[] zipOf(String text) throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (ZipWriter zip = new ZipWriter(out)) {
+            zip.addFile("x", Instant.EPOCH, new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+            zip.finish();
+        }
+        return out.toByteArray();
+    }
+}
