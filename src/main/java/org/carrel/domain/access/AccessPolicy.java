@@ -10,6 +10,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.machine.AddressRange;
+import org.carrel.domain.session.LogExcerpt;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
@@ -385,6 +386,16 @@ public final class AccessPolicy {
     /// Whether the requester may see the session's details and log, and stop it.
     public static boolean mayManage(Principal who, Session session, UserStatus.Lookup users) {
         return who.isAdmin() || owns(who.user(), session, users);
+    }
+
+    /// Returns whether a user who can see a session, such as a manager of its app, may read lines from its log.
+    /// @param isOwner whether the session is the user's own
+    /// @param readers present if the session runs a published app
+    public static boolean mayReadLogExcerpt(
+            Principal who, boolean isOwner, Session session, LogExcerpt excerpt, Optional<LogReaders> readers) {
+        if (readers.isPresent()) return readers.get().include(who);
+        boolean isPersonal = session.isJob() || session.exposesSecrets() || excerpt.mayHaveSecrets();
+        return who.isAdmin() || isOwner || !isPersonal;
     }
 
     /// Whether the session is a process of a published API whose details the requester may see, to read its log.

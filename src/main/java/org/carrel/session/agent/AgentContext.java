@@ -22,6 +22,7 @@ import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.LogExcerpt;
 import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Workload;
@@ -210,9 +211,10 @@ record AgentContext(
     }
 
     /// Returns the last lines of a session's log, which help to explain why the session ended.
+    /// `LogExcerpt` describes the note about secrets.
     List<String> lastLines(SessionId id) {
         try {
-            return logOf(id).tail(LAST_LINES);
+            return new LogExcerpt(logOf(id).tail(LAST_LINES), journal.hasSecrets(id)).toStoredLines();
         } catch (IOException e) {
             log.warn("could not read session log session={} cause={}", id, e.toString());
             return List.of();

@@ -15,7 +15,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.session.End;
-import org.carrel.domain.session.EndParts;
+import org.carrel.domain.session.LogExcerpt;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -116,9 +116,12 @@ public record SessionLookup(
 
     /// Returns the last log lines of a session that exited or failed, if the user may read them.
     List<String> lastLines(Request request, Session session, End end) {
+        LogExcerpt excerpt = LogExcerpt.of(end);
         Optional<LogReaders> readers = catalog.logReaders(session);
-        if (readers.isPresent()
-                && request.principal().filter(readers.get()::include).isEmpty()) return List.of();
-        return EndParts.of(end).lastLines();
+        boolean mayRead = request.principal()
+                .filter(who -> AccessPolicy.mayReadLogExcerpt(
+                        who, AccessPolicy.owns(who.user(), session, users), session, excerpt, readers))
+                .isPresent();
+        return mayRead ? excerpt.lines() : List.of();
     }
 }

@@ -20,6 +20,7 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.View;
 import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.Job;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.idle.IdleVerdict;
@@ -27,8 +28,9 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
-import org.carrel.domain.session.EndParts;
+import org.carrel.domain.session.LogExcerpt;
 import org.carrel.domain.session.LogReaders;
+import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -112,10 +114,7 @@ public record SessionMapper(
                 orNull(session.account().flatMap(accounts::realNameOf)),
                 orNull(catalog.versionOf(session).flatMap(SessionVersion::number)),
                 hasFailed(session) ? Boolean.TRUE : null,
-                orNull(pageErrors
-                        .of(session.id())
-                        .map(error -> new SessionInfo.PageErrorInfo(
-                                error.last(), mayReadLog(session, viewer) ? error.message() : null))),
+                orNull(pageErrors.of(session.id()).map(error -> toInfo(error, session, viewer))),
                 orNull(session.state().queue().map(SessionMapper::toInfo)),
                 orNull(session.memoryKill().map(OutOfMemoryInfo::of)),
                 orNull(workspace(session, view)),
@@ -126,10 +125,15 @@ public record SessionMapper(
                 orNull(session.job().map(job -> toInfo(job, session, view, past, viewer.principal()))));
     }
 
-    private static JobInfo toInfo(Job job, Session session, View view, List<Session> past, Principal viewer) {
+    private SessionInfo.PageErrorInfo toInfo(PageError error, Session session, Viewer viewer) {
+        boolean showsMessage = mayRead(new LogExcerpt(List.of(error.message()), false), session, viewer);
+        return new SessionInfo.PageErrorInfo(error.last(), showsMessage ? error.message() : null);
+    }
+
+    private JobInfo toInfo(Job job, Session session, View view, List<Session> past, Principal viewer) {
         List<SessionId> duplicates =
                 session.duplicatesAmong(Stream.concat(view.table().ofKey(session.key()), past.stream()));
-        boolean showsCommand = viewer.isAdmin() || viewer.user().equals(session.owner());
+        boolean showsCommand = viewer.isAdmin() || isOwner(viewer, session);
         return new JobInfo(
                 showsCommand ? job.command() : null,
                 showsCommand ? job.directory() : null,
@@ -234,14 +238,21 @@ public record SessionMapper(
     }
 
     private Optional<List<String>> lastLines(End end, Session session, Viewer viewer) {
-        return Optional.of(EndParts.of(end).lastLines())
-                .filter(lines -> !lines.isEmpty() && mayReadLog(session, viewer));
+        return Optional.of(LogExcerpt.of(end))
+                .filter(it -> !it.lines().isEmpty() && mayRead(it, session, viewer))
+                .map(LogExcerpt::lines);
     }
 
-    private boolean mayReadLog(Session session, Viewer viewer) {
-        return catalog.logReaders(session)
-                .map(it -> it.include(viewer.principal()))
-                .orElse(true);
+    private boolean mayRead(LogExcerpt excerpt, Session session, Viewer viewer) {
+        Principal who = viewer.principal();
+        return AccessPolicy.mayReadLogExcerpt(
+                who, isOwner(who, session), session, excerpt, catalog.logReaders(session));
+    }
+
+    /// A manager also sees the sessions of a removed user who had the same name.
+    private boolean isOwner(Principal who, Session session) {
+        return who.user().equals(session.owner())
+                && session.account().filter(accounts::isRemoved).isEmpty();
     }
 
     private static <T> @Nullable T orNull(Optional<T> value) {

@@ -14,6 +14,7 @@ import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.LogExcerpt;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.TrialSessionKeys;
 import org.carrel.domain.user.UserId;
@@ -33,6 +34,29 @@ class HistoryResourcesTest {
         assertThat(titles("", "root", "admin")).contains("Lab");
         assertThat(titles("", "ana", "staff")).contains("Lab");
         assertThat(titles("", "ana")).doesNotContain("Lab");
+    }
+
+    @Test
+    void managers_read_the_end_of_a_log_except_for_jobs_and_sessions_with_secrets() throws Exception {
+        Audience managed = Audience.EVERYBODY.managedBy(Set.of("staff"));
+        fixture.agent.redefine(FakeAgent.app("faithful", "Faithful", managed));
+        List<String> withSecrets = new LogExcerpt(List.of("secret line"), true).toStoredLines();
+        fixture.agent.end(id(fixture.start("ben", "faithful")), new End.Exited(1, List.of("ordinary line")));
+        fixture.agent.end(id(fixture.start("ben", "faithful")), new End.Exited(1, withSecrets));
+        fixture.agent.end(fixture.agent.startJob("ben"), new End.Exited(1, List.of("job line")));
+        assertThat(logLines("ana", "staff")).containsOnly("ordinary line");
+        assertThat(logLines("ben")).containsOnly("ordinary line", "secret line", "job line");
+        assertThat(logLines("root", "admin")).containsOnly("ordinary line", "secret line", "job line");
+    }
+
+    private List<String> logLines(String user, String... groups) throws Exception {
+        List<String> lines = new ArrayList<>();
+        for (String path : List.of(ApiProtocol.SESSIONS, ApiProtocol.HISTORY)) {
+            TestRequest request = TestRequest.get(path + "?all=true&app=faithful");
+            for (JsonNode log : body(fixture.send(request.as(user, groups))).findValues("log"))
+                log.forEach(line -> lines.add(line.asText()));
+        }
+        return lines;
     }
 
     @Test
