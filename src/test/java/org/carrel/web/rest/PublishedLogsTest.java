@@ -16,7 +16,6 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.ServiceKeys;
-import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
@@ -101,13 +100,9 @@ class PublishedLogsTest {
     }
 
     @Test
-    void the_owner_of_a_reused_app_name_cannot_read_the_former_apps_logs() {
+    void the_owners_of_a_deleted_app_cannot_read_its_logs() {
         PublishedApp app = fixture.published.app;
-        Session own = fixture.agent.current().session(id).orElseThrow();
-        Session former = new Session(
-                id, own.key(), own.kind(), own.demand(), own.node(), FakeAgent.NOW.minusSeconds(1), own.state());
-        assertThat(app.logReaders(own).names()).containsExactly("ada");
-        assertThat(app.logReaders(former).names()).isEmpty();
+        assertThat(app.logReaders().names()).containsExactly("ada");
         PublishedApp deleted = new PublishedApp(
                 app.guid(),
                 app.id(),
@@ -122,7 +117,7 @@ class PublishedLogsTest {
                 VersionHistory.NONE,
                 true,
                 Optional.empty());
-        assertThat(deleted.logReaders(own).names()).isEmpty();
+        assertThat(deleted.logReaders().names()).isEmpty();
     }
 
     @Test

@@ -11,7 +11,6 @@ import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Variables;
 import org.carrel.domain.app.Visitors;
 import org.carrel.domain.session.LogReaders;
-import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
@@ -135,13 +134,8 @@ public record PublishedApp(
         return audience.managedByUsers(owners());
     }
 
-    /// Returns who may read the log of a session. A session from an earlier Carrel version has no GUID, and belongs to
-    /// this app only if the app was deployed before the session started.
-    public LogReaders logReaders(Session session) {
-        boolean isItsOwn = session.publishedApp()
-                .map(guid()::equals)
-                .orElseGet(() ->
-                        history().deployments().stream().anyMatch(it -> !it.at().isAfter(session.since())));
-        return isItsOwn && !deleted() ? new LogReaders(owners()) : LogReaders.NO_OWNERS;
+    /// Returns who may read the logs of the sessions that have this app's GUID.
+    public LogReaders logReaders() {
+        return deleted() ? LogReaders.NO_OWNERS : new LogReaders(owners());
     }
 }

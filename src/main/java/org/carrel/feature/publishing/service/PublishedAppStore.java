@@ -2,12 +2,10 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +20,6 @@ import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
-import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Variables;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.accounts.ListedAccounts;
@@ -69,9 +66,8 @@ public final class PublishedAppStore implements AlertSource {
     private volatile Snapshot snapshot = Snapshot.NONE;
 
     /// @param byGuid all apps including deleted ones, oldest first
-    /// @param contested the addresses that an app had to give up because of a conflict
-    record Snapshot(long position, long accountsVersion, Map<String, PublishedApp> byGuid, Set<AppId> contested) {
-        static final Snapshot NONE = new Snapshot(-1, -1, Map.of(), Set.of());
+    record Snapshot(long position, long accountsVersion, Map<String, PublishedApp> byGuid) {
+        static final Snapshot NONE = new Snapshot(-1, -1, Map.of());
     }
 
     private record CachedView(AppRecord source, long accountsVersion, PublishedApp view) {}
@@ -148,14 +144,12 @@ public final class PublishedAppStore implements AlertSource {
         Snapshot last = snapshot;
         if (last.position() == now && last.accountsVersion() == accountsVersion) return last;
         Map<String, PublishedApp> byGuid = new LinkedHashMap<>();
-        Set<AppId> contested = new HashSet<>();
         for (AppRecord app : resolved()) {
             PublishedApp view = viewOf(app, accountsVersion);
             for (UnaryOperator<PublishedApp> adjustment : adjustments) view = adjustment.apply(view);
             byGuid.put(app.guid(), view);
-            app.labels().address().value().movedFrom().ifPresent(contested::add);
         }
-        Snapshot next = new Snapshot(now, accountsVersion, byGuid, contested);
+        Snapshot next = new Snapshot(now, accountsVersion, byGuid);
         snapshot = next;
         return next;
     }
@@ -215,10 +209,6 @@ public final class PublishedAppStore implements AlertSource {
         return records.get(guid)
                 .filter(app -> app.rights().hasFormerOwner(names))
                 .isPresent();
-    }
-
-    boolean isContested(AppId address) {
-        return snapshot().contested().contains(address);
     }
 
     long countPublishedBy(UserId user) {

@@ -453,13 +453,16 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
 
     @Override
     public Optional<LogReaders> logReaders(Session session) {
-        if (session.publishedApp().isEmpty() && claim(session.app()).isEmpty()) return Optional.empty();
-        // If two apps were published at the same address, a session without a GUID could belong to either app.
-        boolean isAmbiguous = session.publishedApp().isEmpty() && parts.store().isContested(session.app());
-        return Optional.of(appOf(session)
-                .filter(_ -> !isAmbiguous)
-                .map(app -> app.logReaders(session))
-                .orElse(LogReaders.NO_OWNERS));
+        if (session.publishedApp().isPresent())
+            return Optional.of(appOf(session).map(PublishedApp::logReaders).orElse(LogReaders.NO_OWNERS));
+        // Only the GUID shows whose session it is, because an address can pass to an app in the settings and back.
+        // The Carrel versions that recorded no GUID recorded no account either.
+        boolean isOfEarlierVersion =
+                session.owner() instanceof UserId && session.account().isEmpty();
+        boolean isRestricted = isOfEarlierVersion
+                ? index().claims().containsKey(session.app())
+                : claim(session.app()).isPresent();
+        return isRestricted ? Optional.of(LogReaders.NO_OWNERS) : Optional.empty();
     }
 
     @Override

@@ -35,6 +35,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.text.Message;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.Courses;
 import org.carrel.feature.publishing.details.DetailsFixture;
@@ -479,6 +480,21 @@ class PublishedAppsTest {
         assertThat(logReaders(ofEarlierVersion)).isEmpty();
         Await.until("the session at the lost address stops", () -> !isReady(3, cleos));
         assertThat(isReady(1, bens)).isTrue();
+    }
+
+    @Test
+    void no_logs_pass_between_a_published_app_and_an_app_in_the_settings_at_its_address() throws Exception {
+        Session own = publishAndStart(2, BEN, "tides");
+        Session ofEarlierVersion =
+                new Session(own.id(), own.key(), own.kind(), own.demand(), own.node(), own.since(), own.state());
+        lab.configuredApps.offer(FakeAgent.app("tides", "Tides", Audience.EVERYBODY), Optional.empty());
+        assertThat(logReaders(own)).containsExactly("ben");
+        assertThat(logReaders(ofEarlierVersion)).isEmpty();
+
+        Session ofSettings = ofEarlierVersion.boundTo(Optional.of(AccountId.derived(new UserId("ben"), 0)));
+        assertThat(lab.node(2).catalog.logReaders(ofSettings)).isEmpty();
+        lab.configuredApps.removeApp(TIDES);
+        assertThat(logReaders(ofSettings)).isEmpty();
     }
 
     @Test
