@@ -3,8 +3,11 @@ package org.carrel.gateway;
 import java.util.Optional;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
+import org.carrel.cluster.SharingAnswer;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Destination;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.user.UserId;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.ReceivedHead;
 import org.carrel.session.access.Admission.ProxyFailure;
@@ -33,8 +36,10 @@ final class ReverseProxy implements PendingAdmission.Caller {
     private void forward(GatewayClient client, RawRequest request, RoutingDecision.Proxy target, HeldLease held) {
         ProxyRules rules = held.open.rules();
         boolean keepsPrefix = rules.prefix() == ProxyRules.Prefix.KEEP;
+        if (!target.destination().ownOrigin() && !rules.allowsJoiningInPathMode() && isParticipant(client, target))
+            sendErrorPage(client, request, target, new ProxyFailure.Refused(403, SharingAnswer.NEEDS_OWN_ORIGIN));
         // A service needs no redirect, because it was started with the path under which it is served.
-        if (keepsPrefix
+        else if (keepsPrefix
                 && target.destination().prefix().isEmpty()
                 && target.replicas().isEmpty())
             ResponseEncoder.reply(client, request, redirectToPrefix(target.destination(), request));
@@ -42,6 +47,19 @@ final class ReverseProxy implements PendingAdmission.Caller {
                 && isSignOut(target, request, rules.signOut().get()))
             sendErrorPage(client, request, target, new ProxyFailure.SigningOut());
         else ProxyExchange.start(client, request, target, held, this);
+    }
+
+    /// This runs after the admission, so a user without access still cannot tell that the session exists.
+    private static boolean isParticipant(GatewayClient client, RoutingDecision.Proxy target) {
+        Session session = client.loop()
+                .parts
+                .views
+                .current()
+                .sessions()
+                .get(target.destination().id());
+        return session != null
+                && session.owner() instanceof UserId owner
+                && !owner.equals(target.lease().by().principal().user());
     }
 
     private static boolean isSignOut(RoutingDecision.Proxy target, RawRequest request, String path) {

@@ -146,6 +146,12 @@ public record ProxyRules(
                 Set.of(directories));
     }
 
+    /// Returns whether other users may join a session that is served on the portal's host. The pages of an app
+    /// without marked messages may contain the owner's code, which could act with a participant's permissions.
+    public boolean allowsJoiningInPathMode() {
+        return marked.isPresent();
+    }
+
     /// Returns whether this much WebSocket data from a browser counts as user input.
     public boolean isWebSocketInput(long bytes) {
         return !ignoresWebSocketInput && bytes > keepAliveBytes;

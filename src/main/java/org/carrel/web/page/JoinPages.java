@@ -26,12 +26,6 @@ import org.carrel.web.page.PageFacts.JoinFacts;
 /// Serves `/join`, where a user joins another user's session through a sharing link, or requests
 /// access. GET requests have no side effects, because email clients prefetch links.
 record JoinPages(PageResponses responses, PortalLinks links, SessionLookup lookup, SessionActions actions, Auth auth) {
-    private static final Message NEEDS_OWN_ORIGIN_MESSAGE = Message.of(
-            "share.needs-origin",
-            "At this address, the app's pages could act in the portal with your"
-                    + " permissions. An administrator can prevent this by giving each session its"
-                    + " own host name (sessions.domain).");
-
     Answer show(Request request, Principal principal) {
         String code = request.parameters().getOrDefault("code", "");
         if (code.isEmpty())
@@ -89,7 +83,7 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
 
     private Answer page(Request request, Principal principal, Session session, String code, Optional<ShareLink> link) {
         List<String> roles = links.sharingRoles(session, request.head());
-        if (roles.isEmpty()) return cannotJoin(request, NEEDS_OWN_ORIGIN_MESSAGE);
+        if (roles.isEmpty()) return cannotJoin(request, SharingAnswer.NEEDS_OWN_ORIGIN);
         Optional<JoinRequest> asked = session.sharing().requests().stream()
                 .filter(it -> it.by().equals(principal.user()))
                 .findFirst();
@@ -122,7 +116,7 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
                 code.isPresent() ? running(code.get().session()) : sessionFor(principal, form.field("session"));
         if (session.isEmpty()) return cannotJoin(request, Message.of("share.ended", "The session has ended."));
         if (links.sharingRoles(session.get(), request.head()).isEmpty())
-            return cannotJoin(request, NEEDS_OWN_ORIGIN_MESSAGE);
+            return cannotJoin(request, SharingAnswer.NEEDS_OWN_ORIGIN);
         if (code.isPresent() && !mayJoinByLink(user, session.get()))
             return cannotJoin(request, toSentence(SharingAnswer.NOT_IN_AUDIENCE));
         SharingChange change = code.<SharingChange>map(it -> new SharingChange.Join(it.digest()))

@@ -48,12 +48,13 @@ public record PortalLinks(
     /// If messages are marked, the app's server can enforce view-only access, so both `view` and `work` are
     /// available.
     ///
-    /// Otherwise, only `work` is available, and the session must have its own host name. The pages of such an app
-    /// may contain the owner's code. On the portal's host, that code could act with a participant's permissions.
+    /// Otherwise, only `work` is available, and the session must have its own host name. `ReverseProxy`
+    /// enforces that rule.
     /// @return an empty list if the session cannot be shared on this host
     List<String> sharingRoles(Session session, RequestHead head) {
-        boolean marked = rules.apply(session.kind()).marked().isPresent();
-        if (!marked && !addresses.get().hasOwnOrigins(head.host())) return List.of();
+        ProxyRules ofKind = rules.apply(session.kind());
+        boolean marked = ofKind.marked().isPresent();
+        if (!ofKind.allowsJoiningInPathMode() && !addresses.get().hasOwnOrigins(head.host())) return List.of();
         return Stream.of(ShareRole.VIEW, ShareRole.WORK)
                 .filter(role -> role == ShareRole.WORK || marked)
                 .map(ShareRole::word)

@@ -209,6 +209,22 @@ public final class GatewayFixture implements AutoCloseable {
         return this;
     }
 
+    /// Shows the session as another user's, which makes the user whom it admits a participant.
+    public GatewayFixture withOwner(SessionId id, String owner, Backend backend) {
+        Workload workload = new Workload(new Handle("fake", 1, Map.of()), backend.endpoint(), OptionalLong.empty());
+        replicas.put(
+                id,
+                new Session(
+                        id,
+                        new SessionKey(new UserId(owner), new AppId("editor"), SessionKey.DEFAULT_NAME),
+                        new KindId("web"),
+                        Resources.NONE,
+                        new NodeName("n1"),
+                        Instant.EPOCH,
+                        new SessionState.Ready(workload)));
+        return this;
+    }
+
     /// Configures the addresses of the service `site`.
     public GatewayFixture withSite(Service as) {
         services = ServiceAddresses.of(
