@@ -113,6 +113,7 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
 
     private Answer createLink(ApiCall apiCall) throws IOException, InterruptedException {
         Session session = session(apiCall);
+        requireJoinable(session, apiCall);
         PortalAddress portal = mapper.portalOf(apiCall.request());
         ShareRequest request = apiCall.body(ShareRequest.class);
         try {
@@ -127,6 +128,7 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
     }
 
     private Answer requestToJoin(ApiCall apiCall) throws IOException, InterruptedException {
+        requireJoinable(session(apiCall), apiCall);
         try {
             ShareRole role =
                     SharingService.parseRole(apiCall.body(JoinRequestInfo.class).role(), ShareRole.VIEW);
@@ -134,6 +136,14 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, String.valueOf(wrong.getMessage()));
         }
+    }
+
+    /// The proxy would refuse the participant. Only the settings count here, because a script may call by IP
+    /// address for a browser that uses the host name.
+    private void requireJoinable(Session session, ApiCall apiCall) {
+        if (mapper.addresses().get().contentDomain().isEmpty()
+                && !mapper.rules().apply(session.kind()).allowsJoiningInPathMode())
+            throw refused(apiCall, SharingAnswer.NEEDS_OWN_ORIGIN);
     }
 
     private Answer change(ApiCall apiCall, SharingChange change) throws InterruptedException {
