@@ -32,6 +32,7 @@ public final class ApiProtocol {
     public static final String SIGNED_TOKENS = ROOT + "/signed-tokens";
     /// Creates invitations for new nodes. Available only on the node's local socket.
     public static final String INVITATIONS = ROOT + "/invitations";
+    public static final String OPEN_INVITATIONS = ROOT + "/open-invitations";
     /// The roles that a node can have.
     public static final List<String> ROLES = List.of("agent", "gateway");
     public static final String OPENAPI = ROOT + "/openapi.json";

@@ -169,6 +169,7 @@ public final class QuotasFeature implements Feature {
         TermService terms = node.closer.add(new TermService(new TermService.Parts(
                 members,
                 users.administration,
+                users.auth.groupInvitations()::revoke,
                 eraser,
                 homeReader(node),
                 running.cluster().views,

@@ -35,7 +35,7 @@ import org.carrel.web.rest.Route;
 /// listed, but can be changed only in that file.
 public record UserResources(UserAdministration users, InvitationLinkBuilder linkBuilder, Audit audit) {
     /// The path of the REST endpoints for group invitation links, with which several people can sign up.
-    public static final String OPEN_INVITATIONS = ApiProtocol.ROOT + "/open-invitations";
+    public static final String OPEN_INVITATIONS = ApiProtocol.OPEN_INVITATIONS;
 
     public static final String INVITATION_LINKS = ApiProtocol.ROOT + "/invitation-links";
 

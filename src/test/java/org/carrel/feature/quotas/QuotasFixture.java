@@ -79,8 +79,16 @@ public final class QuotasFixture implements FormerCopies, TermService.HomeReader
                 () -> locations,
                 _ -> false,
                 () -> collectors);
-        terms = new TermService(
-                new TermService.Parts(members, users, eraser, this, agent, agent, () -> hasEngineApps, time));
+        terms = new TermService(new TermService.Parts(
+                members,
+                users,
+                registered.users.invitations()::revokeGroupLinks,
+                eraser,
+                this,
+                agent,
+                agent,
+                () -> hasEngineApps,
+                time));
     }
 
     @Override

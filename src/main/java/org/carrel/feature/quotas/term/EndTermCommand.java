@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiException;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.OutgoingTransfer;
 import org.carrel.base.json.Json;
@@ -89,6 +90,7 @@ public final class EndTermCommand extends ApiCommand {
                     selected.isEmpty()
                             ? "The group " + group + " has no users to remove."
                             : "Nothing was changed. To continue, add --archive DIRECTORY or --delete.");
+            if (archive.isPresent() || delete) revokeLinks(client);
             return ExitCode.OK.code();
         }
         confirm(selected.size());
@@ -104,6 +106,12 @@ public final class EndTermCommand extends ApiCommand {
                     ExitCode.FAILED,
                     "Fix the problems above, and run the command again. A user whose archive failed stays disabled until you run: carrel user enable USER");
         return ExitCode.OK.code();
+    }
+
+    /// Each removal revokes the links, but the term also ends if all members are kept.
+    private void revokeLinks(ApiClient client) throws IOException, CommandException {
+        String question = "Revoke the invitation links of " + group + "? [y/N] ";
+        if (yes || environment().confirm(question)) client.delete(ApiProtocol.OPEN_INVITATIONS + "/" + group);
     }
 
     /// Replaces the names of courses with their groups, and fetches the members.

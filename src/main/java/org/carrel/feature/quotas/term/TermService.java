@@ -40,10 +40,16 @@ public final class TermService implements AutoCloseable {
         List<String> pack(AccountId account, OutputStream to) throws IOException, InterruptedException;
     }
 
+    /// Revokes a group's invitation links.
+    public interface InvitationLinks {
+        void revoke(String group) throws IOException;
+    }
+
     /// The services that ending a term uses.
     public record Parts(
             TermMembers members,
             UserService users,
+            InvitationLinks invitations,
             FileEraser eraser,
             HomeReader homes,
             Views views,
@@ -125,6 +131,8 @@ public final class TermService implements AutoCloseable {
         if (isArchived && parts.users().account(user).isPresent())
             throw new IOException(user + " was enabled again, so the archive may be out of date");
         Optional<ArchivedHome> archived = isArchived ? archiveOf(account).confirm(member) : Optional.empty();
+        // This comes first, because each removal frees a place on the group's links.
+        parts.invitations().revoke(selection.group());
         if (!(parts.users().remove(user) instanceof UserService.Outcome.Done))
             throw new IOException("could not remove " + user + "; run the command again");
         if (!isArchived) parts.eraser().requestAll(account);

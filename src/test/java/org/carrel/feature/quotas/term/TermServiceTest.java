@@ -27,6 +27,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.quotas.QuotasFixture;
+import org.carrel.feature.users.UserInvitations;
 import org.carrel.launch.storage.FormerCopies;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.MergeLaws;
@@ -68,6 +69,20 @@ class TermServiceTest {
                         "boss is an administrator",
                         "cleo is removed",
                         "filed is defined in the users file");
+    }
+
+    @Test
+    void removing_a_member_revokes_the_invitation_links_of_that_group_only() throws Exception {
+        UserInvitations invitations = registered.users.invitations();
+        String stats =
+                invitations.createForGroup("stats", 30, Duration.ofDays(1)).code();
+        String lab = invitations.createForGroup("lab", 30, Duration.ofDays(1)).code();
+        AccountId ada = add("ada", "stats");
+        terms.preview(STATS);
+        assertThat(invitations.find(stats)).isInstanceOf(UserInvitations.Status.Valid.class);
+        terms.remove(STATS, ada, false);
+        assertThat(invitations.find(stats)).isInstanceOf(UserInvitations.Status.Invalid.class);
+        assertThat(invitations.find(lab)).isInstanceOf(UserInvitations.Status.Valid.class);
     }
 
     @Test
