@@ -57,6 +57,12 @@ public record Variables(Map<String, Variable> byName) {
                     above.set(present, next.isPresent(), by));
         }
 
+        private Variable withoutRemovedValue() {
+            Setting last = setting.value();
+            if (present.inForce() || last.secret().isEmpty()) return this;
+            return new Variable(setting.amended(new Setting(Optional.empty(), last.at())), present);
+        }
+
         Variable merged(Variable other) {
             return new Variable(setting.merged(other.setting), present.merged(other.present));
         }
@@ -145,6 +151,14 @@ public record Variables(Map<String, Variable> byName) {
         require(
                 characters <= MAX_TOTAL_LENGTH,
                 Message.of("variable.too-large", "the total size of the variables cannot exceed 32 KiB"));
+    }
+
+    /// Erases the values that were set while another node removed their variables. This is a change of its own
+    /// and not part of the merge, so that nodes with 0.17.0 erase the values too.
+    public Variables withoutRemovedValues() {
+        Map<String, Variable> next = new HashMap<>(byName);
+        next.replaceAll((_, variable) -> variable.withoutRemovedValue());
+        return next.equals(byName) ? this : new Variables(next);
     }
 
     public Variables merged(Variables other) {

@@ -61,6 +61,11 @@ public record Latest<T>(
         return next.equals(value) ? this : replacedAbove(unseenRevision, next, by);
     }
 
+    /// Replaces the value, and wins over this change but over no later one. All nodes must pass the same value.
+    public Latest<T> amended(T next) {
+        return new Latest<>(revision, writer + "+", next, ancestry().plus(writer, revision));
+    }
+
     /// Returns the revision that a change must exceed to win over the concurrent changes before this time.
     public long rankAt(Instant now) {
         return revision - revision % UPPER_HALF + seconds(now);

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
@@ -96,7 +97,7 @@ public final class SecretStore implements PersonalSecrets {
         });
     }
 
-    /// Erases replaced values and the secrets of removed users from this node's disk.
+    /// Erases replaced values, deleted values and the secrets of removed users from this node's disk.
     /// @return whether there was work. The caller then pauses and calls again, which limits the rate of rewrites
     boolean purge() {
         if (records.all().keySet().stream().anyMatch(this::isRemoved)) {
@@ -104,8 +105,21 @@ public final class SecretStore implements PersonalSecrets {
             mayHaveOldValues.set(true);
         }
         if (!mayHaveOldValues.getAndSet(false)) return false;
+        eraseRemovedValues();
         if (!records.compact()) mayHaveOldValues.set(true);
         return true;
+    }
+
+    private void eraseRemovedValues() {
+        try {
+            for (Map.Entry<String, UserSecrets> each : records.all().entrySet()) {
+                UserSecrets secrets = each.getValue();
+                UserSecrets erased = secrets.withoutRemovedValues();
+                if (!erased.equals(secrets)) records.enforce(each.getKey(), _ -> erased);
+            }
+        } catch (WriteRefused _) {
+            // This node is only an agent, and receives the change from a gateway.
+        }
     }
 
     private boolean isRemoved(String account) {

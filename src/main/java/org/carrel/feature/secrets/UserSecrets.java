@@ -37,6 +37,10 @@ public record UserSecrets(Variables variables, Rights approvedApps) {
         return new UserSecrets(variables.with(Map.of(name, value), now, _ -> new LegacyRevision(0), by), approvedApps);
     }
 
+    UserSecrets withoutRemovedValues() {
+        return new UserSecrets(variables.withoutRemovedValues(), approvedApps);
+    }
+
     boolean approves(AppId app) {
         return approvedApps.get(app.value()).inForce();
     }

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Hosting;
@@ -105,6 +108,29 @@ class SecretsTest {
     }
 
     @Test
+    void a_value_that_was_set_while_another_gateway_deleted_the_secret_leaves_both_gateways() throws IOException {
+        ReplicatedStore here = Stores.on(disk, InstantSource.system());
+        SecretStore local = new SecretStore(here.map(UserSecrets.TYPE), users.registry, new AppKinds(Map.of()));
+        local.onChange(() -> {});
+        ReplicatedStore there = Stores.inMemory(InstantSource.system());
+        ReplicatedMap<UserSecrets> remote = there.map(UserSecrets.TYPE);
+        Stores.exchange(here, there);
+        String account = users.registry.idOf(ADA).value();
+
+        local.delete(ADA, "DB");
+        Instant later = remote.now().plusSeconds(60);
+        remote.update(account, it -> it.orElseThrow().with("DB", Optional.of(new SecretValue("rotated")), later, "b"));
+        Stores.exchange(here, there);
+        local.purge();
+        Stores.exchange(here, there);
+
+        assertThat(stored()).doesNotContain("rotated", VALUE.value());
+        assertThat(remote.get(account)).contains(local.of(ADA));
+        local.set(ADA, "DB", VALUE);
+        assertThat(local.of(ADA).variables().valueOf("DB")).contains(VALUE);
+    }
+
+    @Test
     void a_full_disk_prevents_a_new_secret_but_no_deletion() throws IOException {
         disk.setFull(true);
         assertThatIOException().isThrownBy(() -> store.set(ADA, "OTHER", VALUE));
@@ -120,10 +146,11 @@ class SecretsTest {
 
     @Test
     void concurrent_changes_merge() {
-        MergeLaws.check(UserSecrets.NONE, UserSecrets::merged, (it, by, random) -> switch (random.nextInt(4)) {
+        MergeLaws.check(UserSecrets.NONE, UserSecrets::merged, (it, by, random) -> switch (random.nextInt(5)) {
             case 0 -> it.with("DB", Optional.of(new SecretValue("v" + random.nextInt())), FakeAgent.NOW, by);
             case 1 -> it.with("DB", Optional.empty(), FakeAgent.NOW, by);
             case 2 -> it.approving(EDITOR.id(), by);
+            case 3 -> it.withoutRemovedValues();
             default -> it.revoking(EDITOR.id(), by);
         });
     }

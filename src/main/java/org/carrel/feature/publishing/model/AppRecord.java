@@ -155,6 +155,11 @@ public record AppRecord(
         return with(labels, rights, trusted, next, counts);
     }
 
+    public AppRecord withoutRemovedValues() {
+        Variables next = variables.withoutRemovedValues();
+        return next.equals(variables) ? this : with(labels, rights, trusted, next, changes);
+    }
+
     public AppRecord with(
             AppLabels labels, AppRights rights, Right trusted, Variables variables, ChangeCounts changes) {
         return new AppRecord(

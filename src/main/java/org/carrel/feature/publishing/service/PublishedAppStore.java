@@ -169,7 +169,7 @@ public final class PublishedAppStore implements AlertSource {
         return snapshot().byGuid();
     }
 
-    /// The records, oldest first, with unique addresses and version numbers.
+    /// The records, oldest first, with unique addresses and version numbers, and without removed secrets.
     private List<AppRecord> resolved() {
         List<AppRecord> all =
                 records.all().values().stream().sorted(AppRecord.OLDEST_FIRST).toList();
@@ -180,7 +180,8 @@ public final class PublishedAppStore implements AlertSource {
     private AppRecord resolved(AppRecord app, Map<String, AppAddress> moved) {
         AppAddress address = moved.get(app.guid());
         return (address == null ? app : app.withAddress(address, writer()))
-                .with(app.history().renumbered());
+                .with(app.history().renumbered())
+                .withoutRemovedValues();
     }
 
     /// Returns the apps that are not deleted, oldest first.
