@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
@@ -82,13 +83,18 @@ public final class Conflicts implements AlertSource {
                 .anyMatch(field -> field.revision() == conflict.winner);
     }
 
-    /// The name may be in a record of another type. For example, a schedule has the same key as its app.
+    /// A key may consist of several IDs, such as those of an assignment and a student.
     private String nameOf(String key) {
-        return recordsOf(key, store.maps())
+        return Stream.of(key.split("/", -1)).map(this::nameOfId).collect(Collectors.joining("/"));
+    }
+
+    /// The name may be in a record of another type. For example, a schedule has the same key as its app.
+    private String nameOfId(String id) {
+        return recordsOf(id, store.maps())
                 .map(Edited::displayName)
                 .flatMap(Optional::stream)
                 .findFirst()
-                .orElse(key);
+                .orElse(id);
     }
 
     private static Stream<Edited> recordsOf(String key, Stream<ReplicatedMap<?>> maps) {

@@ -161,6 +161,13 @@ public record Variables(Map<String, Variable> byName) {
         return next.equals(byName) ? this : new Variables(next);
     }
 
+    /// Returns the variables by the names that an alert about a discarded change shows.
+    public Map<String, Latest<?>> editedFields() {
+        Map<String, Latest<?>> fields = new HashMap<>();
+        byName.forEach((name, variable) -> fields.put("$" + name, variable.setting()));
+        return fields;
+    }
+
     public Variables merged(Variables other) {
         Map<String, Variable> both = new HashMap<>(byName);
         other.byName.forEach((name, variable) -> both.merge(name, variable, Variable::merged));

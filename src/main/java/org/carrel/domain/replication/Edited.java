@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A replicated record with fields that people set. If a merge discards a change to such a field, the store raises an
-/// alert.
+/// alert. Every record type implements this interface, unless `UnreportedConflictsTest` gives a reason.
 public interface Edited {
     /// Returns the fields by the names that the alert shows. A deleted record has none.
     Map<String, Latest<?>> editedFields();

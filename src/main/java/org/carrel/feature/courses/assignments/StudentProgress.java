@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,8 @@ public record StudentProgress(
         Latest<Assignment.Deadline> extension,
         Map<String, Latest<WorkChanges>> changes,
         Map<String, HomeVersion> received,
-        Latest<String> problem) {
+        Latest<String> problem)
+        implements Edited {
     public StudentProgress {
         changes = Map.copyOf(changes);
         received = Map.copyOf(received);
@@ -73,5 +75,10 @@ public record StudentProgress(
         other.received.forEach((id, home) -> allReceived.merge(id, home, HomeVersion::max));
         return new StudentProgress(
                 expires, extension.merged(other.extension), allChanges, allReceived, problem.merged(other.problem));
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return Map.of("extension", extension);
     }
 }

@@ -240,7 +240,7 @@ public record AppRecord(
                 labels.description(),
                 "address",
                 labels.address()));
-        variables.byName().forEach((name, variable) -> fields.put("$" + name, variable.setting()));
+        fields.putAll(variables.editedFields());
         return fields;
     }
 

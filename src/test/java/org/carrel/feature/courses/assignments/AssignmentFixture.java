@@ -16,6 +16,7 @@ import org.carrel.api.ApiProtocol;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.store.Conflicts;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.CourseAction;
@@ -62,6 +63,7 @@ public final class AssignmentFixture implements CourseRosters {
     final class TestGateway {
         final AssignmentStore store;
         final ReplicatedStore replicated;
+        final Conflicts conflicts;
         final Assignments assignments;
         final CourseStorage storage;
         private final NodeName node;
@@ -70,6 +72,7 @@ public final class AssignmentFixture implements CourseRosters {
             replicated = Stores.on(disk, clock);
             CourseRosters rosters = AssignmentFixture.this;
             try {
+                conflicts = Conflicts.watch(replicated);
                 store = new AssignmentStore(replicated, clock);
                 storage = new CourseStorage(store, rosters, homes);
                 node = new NodeName(name);

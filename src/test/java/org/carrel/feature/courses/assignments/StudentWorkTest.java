@@ -13,8 +13,10 @@ import java.util.Set;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.FileEntries;
+import org.carrel.support.MemoryDisk;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.OpenRequest;
+import org.carrel.support.Stores;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.Test;
 
@@ -175,6 +177,24 @@ class StudentWorkTest extends AssignmentSteps {
         advance(HOUR.multipliedBy(2));
         assertThat(archives()).isEmpty();
         assertThat(seenBy("s1").get("deadline")).isEqualTo(seenBy("lea").get("deadline"));
+    }
+
+    @Test
+    void an_extension_that_loses_to_a_later_one_is_reported() throws Exception {
+        handOut();
+        var second = course.new TestGateway("n2", new MemoryDisk());
+        Stores.exchange(course.first.replicated, second.replicated);
+        second.store.extend(
+                second.store.all().findFirst().orElseThrow(),
+                AssignmentFixture.account("s1"),
+                new Assignment.Deadline(inHours(100), AssignmentFixture.account("lea")));
+        course.clock.advance(HOUR.dividedBy(2));
+        extend("s1", inHours(2));
+        Stores.exchange(course.first.replicated, second.replicated);
+        assertThat(course.first.conflicts.activeAlerts())
+                .singleElement()
+                .asString()
+                .contains("`extension` of ", "Übung 1/");
     }
 
     @Test
