@@ -5,15 +5,27 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 
-/// Reports failed collections and unprotected archives. Every gateway derives the same alerts from the store.
+/// Reports early handouts, failed collections and unprotected archives. Every gateway derives the same alerts
+/// from the store.
 record AssignmentAlerts(CourseStorage storage, InstantSource time) implements AlertSource {
     /// A finished archive never changes, so nothing but another collection or time can clear its alert.
     private static final Duration UNREAD_NOTICE_TIME = Duration.ofDays(3);
 
+    private static final Duration EARLY_NOTICE_TIME = Duration.ofDays(3);
+
+    private static final AlertType EARLY = AlertType.warning(
+                    "courses.handout-conflict",
+                    "{assignment} of the course {course} was postponed, but a gateway that was out of contact"
+                            + " handed it out at the earlier time",
+                    "Tell the lecturer that some students may already have the files. The other students"
+                            + " receive them at the new time")
+            .per("file")
+            .clusterWide();
     private static final AlertType FAILED = AlertType.error(
                     "courses.collection-failed",
                     "could not collect {assignment} of the course {course}: {cause}",
@@ -44,10 +56,24 @@ record AssignmentAlerts(CourseStorage storage, InstantSource time) implements Al
         Instant now = time.instant();
         return storage.store()
                 .all()
-                .flatMap(assignment ->
-                        assignment.collectionsAt(now).stream().flatMap(it -> alertFor(assignment, it, now).stream()))
+                .flatMap(assignment -> Stream.concat(
+                        earlyHandout(assignment, now).stream(),
+                        assignment.collectionsAt(now).stream().flatMap(it -> alertFor(assignment, it, now).stream())))
                 .limit(MAX_ALERTS)
                 .toList();
+    }
+
+    private Optional<Alert> earlyHandout(Assignment assignment, Instant now) {
+        return storage.store()
+                .missedPostponement(assignment)
+                .filter(start -> !assignment.deleted() && now.isBefore(start.plus(EARLY_NOTICE_TIME)))
+                .map(_ -> EARLY.with(
+                        "file",
+                        CourseFile.handout(assignment.definition()).key(),
+                        "assignment",
+                        assignment.definition().name(),
+                        "course",
+                        storage.titleOf(assignment.definition())));
     }
 
     private Optional<Alert> alertFor(Assignment assignment, WorkCollection collection, Instant now) {

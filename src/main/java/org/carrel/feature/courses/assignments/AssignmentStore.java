@@ -101,9 +101,20 @@ public final class AssignmentStore {
                 .reduce(Assignment::merged);
     }
 
-    /// Returns when the assignment will be handed out, or empty if it has started.
+    /// Returns when the assignment will be handed out, or empty if it has started. A handout that started too
+    /// early waits again.
     Optional<Instant> scheduledStart(Assignment assignment) {
-        return waiting(assignment).map(it -> it.start().value());
+        return waiting(assignment)
+                .map(it -> it.start().value())
+                .or(() -> missedPostponement(assignment).filter(time.instant()::isBefore));
+    }
+
+    /// Returns the new start, if the handout was postponed while a gateway that was out of contact started it.
+    Optional<Instant> missedPostponement(Assignment assignment) {
+        return scheduled
+                .get(assignment.id())
+                .filter(it -> assignments.get(assignment.id()).isPresent() && it.startedEarly(time.instant()))
+                .map(it -> it.start().value());
     }
 
     private Optional<ScheduledAssignment> waiting(Assignment assignment) {
@@ -119,11 +130,13 @@ public final class AssignmentStore {
                         assignment,
                         known.map(ScheduledAssignment::start)
                                 .orElse(Latest.initial(Instant.EPOCH))
-                                .setAt(time.instant(), start, scheduled.writer())));
+                                .setAt(time.instant(), start, scheduled.writer()),
+                        null));
         scheduled.awaitReplication();
     }
 
     void start(Assignment assignment) throws WriteRefused {
+        scheduled.enforce(assignment.id(), known -> known.orElseThrow().started());
         assignments.enforce(assignment.id(), _ -> current(assignment));
     }
 
@@ -133,8 +146,7 @@ public final class AssignmentStore {
 
     private Function<Optional<ScheduledAssignment>, ScheduledAssignment> whileScheduled(
             BiFunction<Assignment, String, Assignment> change) {
-        return known -> known.map(
-                        it -> new ScheduledAssignment(change.apply(it.assignment(), scheduled.writer()), it.start()))
+        return known -> known.map(it -> it.with(change.apply(it.assignment(), scheduled.writer())))
                 .orElseThrow();
     }
 

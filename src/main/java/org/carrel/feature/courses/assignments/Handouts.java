@@ -66,6 +66,7 @@ final class Handouts implements AssignmentScheduler.Job {
         }
         for (CourseMember student : rosters.students(assignment.course()))
             if (!store.isDeleted(assignment)
+                    && store.scheduledStart(assignment).isEmpty()
                     && isDue(assignment, student)
                     && rosters.isStudent(assignment.course(), student.account()))
                 handOut(assignment, student.account());

@@ -5,12 +5,36 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
+import org.jspecify.annotations.Nullable;
 
 /// An assignment that is handed out later. It enters the record type of assignments only at its start, because Carrel
 /// 0.10.0 would hand it out at once. The component names are stored and must not change.
-public record ScheduledAssignment(Assignment assignment, Latest<Instant> start) implements Edited {
+/// @param usedStart the earliest start on which a gateway has acted. Carrel 0.17.0 does not record it
+public record ScheduledAssignment(
+        Assignment assignment,
+        Latest<Instant> start,
+        @Nullable Instant usedStart) implements Edited {
+    ScheduledAssignment with(Assignment next) {
+        return new ScheduledAssignment(next, start, usedStart);
+    }
+
+    ScheduledAssignment started() {
+        return new ScheduledAssignment(assignment, start, start.value());
+    }
+
+    /// Returns whether the gateway that started the handout had not received a postponement.
+    boolean startedEarly(Instant now) {
+        return start.value().isAfter(usedStart == null ? now : usedStart);
+    }
+
     ScheduledAssignment merged(ScheduledAssignment other) {
-        return new ScheduledAssignment(assignment.merged(other.assignment), start.merged(other.start));
+        return new ScheduledAssignment(
+                assignment.merged(other.assignment), start.merged(other.start), earlier(usedStart, other.usedStart));
+    }
+
+    private static @Nullable Instant earlier(@Nullable Instant one, @Nullable Instant other) {
+        if (one == null) return other;
+        return other == null || one.isBefore(other) ? one : other;
     }
 
     @Override

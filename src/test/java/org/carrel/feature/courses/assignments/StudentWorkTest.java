@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.carrel.base.Alert;
 import org.carrel.base.http.Answer;
+import org.carrel.domain.access.CourseRole;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.FileEntries;
 import org.carrel.support.MemoryDisk;
@@ -216,6 +218,34 @@ class StudentWorkTest extends AssignmentSteps {
         course.clock.advance(HOUR);
         course.new TestGateway("n1", course.disk).runDueJobs();
         assertThat(files.stored.tailMap("s").values()).containsExactly("corrected".getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void a_postponed_handout_that_another_gateway_started_reaches_no_further_student() throws Exception {
+        post(LIST, new AssignmentRequest("Exam", "week1", inHours(9), inHours(1)));
+        path = LIST + "/" + seenBy("lea").get("id").asText();
+        course.first.runDueJobs();
+        var second = course.new TestGateway("n2", new MemoryDisk());
+        Stores.exchange(course.first.replicated, second.replicated);
+        post(path + "/start", Map.of("start", inHours(3)));
+        course.unreachable.add("n1");
+        course.clock.advance(HOUR);
+        second.runDueJobs();
+        assertThat(files.stored.keySet()).anyMatch(it -> it.startsWith("s1/"));
+
+        course.unreachable.clear();
+        Stores.exchange(course.first.replicated, second.replicated);
+        course.roles.put("s2", CourseRole.STUDENT);
+        advance(HOUR);
+        second.runDueJobs();
+        assertThat(files.stored.keySet()).noneMatch(it -> it.startsWith("s2/"));
+        assertThat(new AssignmentAlerts(course.first.storage, course.clock).activeAlerts())
+                .extracting(Alert::key)
+                .containsExactly("courses.handout-conflict");
+
+        advance(HOUR);
+        second.runDueJobs();
+        assertThat(files.stored.keySet()).anyMatch(it -> it.startsWith("s2/"));
     }
 
     @Test
