@@ -54,6 +54,7 @@ import org.carrel.feature.publishing.service.Deployments;
 import org.carrel.feature.publishing.service.EnvironmentBuilder;
 import org.carrel.feature.publishing.service.ItemOptions;
 import org.carrel.feature.publishing.service.ItemRights;
+import org.carrel.feature.publishing.service.LiveDeployments;
 import org.carrel.feature.publishing.service.LocalPublishService;
 import org.carrel.feature.publishing.service.ObsoleteAppSessions;
 import org.carrel.feature.publishing.service.OptionEditor;
@@ -124,6 +125,7 @@ final class PublishingStartup implements Feature.Startup {
     private final CallCounter calls;
     private final VisitCounter visits;
     private final PublicApps publicApps;
+    private final LiveDeployments liveDeployments;
     private final PinRetention pinRetention;
     private final Pins pins;
     private final ProcessRanges processRanges;
@@ -154,6 +156,7 @@ final class PublishingStartup implements Feature.Startup {
         publicApps = new PublicApps(store, node.store.map(PublicApps.TYPE), options, rules.visitors());
         node.apps.configured.onReload(
                 () -> publicApps.setSuspended(!RevisedRules.of(node).stillAllowsVisitors()));
+        liveDeployments = new LiveDeployments(store, node.store);
         pinRetention = new PinRetention(store, node.store, options, archives);
         pins = new Pins(store, node.store.map(Pins.TYPE), pinRetention, options);
         details = new AppDetailsStore(node.store.map(AppDetailsStore.TYPE), store, archives);
@@ -305,7 +308,7 @@ final class PublishingStartup implements Feature.Startup {
         changes.start();
         SynchronousAppStore shared = new SynchronousAppStore(store, others);
         Deployments deployments = node.closer.add(new Deployments(new Deployments.Parts(
-                settings.node().name(), runsSessions(), shared, pinRetention, archives, rules, time)));
+                settings.node().name(), runsSessions(), shared, liveDeployments, pinRetention, archives, rules, time)));
         if (cluster.isGateway()) {
             publicApps.closeUnlessAllowed(node.audit);
             deployments.resume();

@@ -11,8 +11,8 @@ import org.carrel.domain.user.UserId;
 /// A request to build a version of an app and, usually, to make that version live. If the version is already built, the
 /// build is skipped.
 /// @param id the task ID that clients see
-/// @param sequence the sequence number. The gateway picks a number above those of all deployments that it knows. The
-///     successful deployment with the highest number determines the live version
+/// @param sequence the time in milliseconds, raised above the numbers of all deployments that the gateway knows.
+///     The successful deployment with the highest number determines the live version. 0.17.0 only counts up
 /// @param version the version's ID
 /// @param by the requesting user, for display only. The name may now belong to another user
 /// @param activates false if the version is only built for a preview
@@ -75,7 +75,7 @@ public record Deployment(
     }
 
     /// Merges two records of the same deployment and keeps the lower sequence number. If a record passed through an
-    /// earlier Carrel version, its sequence number was replaced by a timestamp. That timestamp is always higher
+    /// earlier Carrel version, its sequence number was replaced by a timestamp. That timestamp is never lower
     /// than the original number.
     Deployment merged(Deployment other) {
         int order = Comparator.comparing(Outcome::state)

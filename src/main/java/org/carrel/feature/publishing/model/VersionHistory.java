@@ -47,6 +47,11 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return lastActivations(deployments).stream().findFirst().flatMap(it -> version(it.version()));
     }
 
+    /// Returns whether this deployment determines the live version.
+    public boolean isLive(Deployment deployment) {
+        return lastActivations(deployments).stream().limit(1).anyMatch(it -> it.id().equals(deployment.id()));
+    }
+
     public Optional<AppVersion> previousLive() {
         return lastActivations(deployments).stream().skip(1).findFirst().flatMap(it -> version(it.version()));
     }
@@ -68,6 +73,11 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
 
     public long nextSequence() {
         return deployments.isEmpty() ? 1 : deployments.getFirst().sequence() + 1;
+    }
+
+    /// Returns a sequence number that also ranks above the concurrent deployments before this time.
+    public long sequenceAt(Instant time) {
+        return Math.max(nextSequence(), time.toEpochMilli());
     }
 
     /// Returns the timestamp for the next deployment. Earlier Carrel versions order deployments by time. The result

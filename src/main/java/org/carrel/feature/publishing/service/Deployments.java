@@ -50,6 +50,7 @@ public final class Deployments implements AutoCloseable {
             NodeName me,
             boolean builds,
             SynchronousAppStore shared,
+            LiveDeployments live,
             PinRetention pins,
             SharedContent archives,
             PublishingRules rules,
@@ -70,7 +71,7 @@ public final class Deployments implements AutoCloseable {
         String id = RandomBytes.hex(8);
         Instant at = app.history().nextTime(parts.time().instant());
         BiFunction<Optional<NodeName>, Deployment.Outcome, Deployment> factory = (builder, outcome) ->
-                new Deployment(id, app.history().nextSequence(), version.id(), by, at, activates, builder, outcome);
+                new Deployment(id, app.history().sequenceAt(at), version.id(), by, at, activates, builder, outcome);
         Deployment deployment = version.release().isPresent()
                 ? factory.apply(Optional.empty(), outcome(Deployment.State.SUCCEEDED, ""))
                 : requestBuild(app.withoutKept(), factory);
@@ -78,6 +79,7 @@ public final class Deployments implements AutoCloseable {
         VersionHistory added = new VersionHistory(List.of(version), List.of(deployment));
         parts.shared().change(app, known -> known.with(known.history().merged(added)));
         if (deployment.runs()) follow(app, deployment);
+        else parts.live().recordIfLive(app.guid(), deployment);
         return deployment;
     }
 
@@ -192,6 +194,7 @@ public final class Deployments implements AutoCloseable {
             Optional<Deployment> running = history.deployment(deployment.id()).filter(Deployment::runs);
             return running.isPresent() ? known.with(history.ended(deployment, outcome, release)) : known;
         });
+        parts.live().recordIfLive(app.guid(), deployment);
         parts.pins().update(app.guid());
     }
 

@@ -154,6 +154,24 @@ class PinRetentionTest {
         assertThat(readable()).containsExactly(4, 3, 2);
     }
 
+    @Test
+    void the_later_of_concurrent_deployments_is_live_and_the_conflict_is_reported() throws Exception {
+        AppVersion second = write(1);
+        AppVersion third = write(1);
+        lab.node(2).isPartitioned = true;
+        for (AppVersion version : List.of(second, third, second))
+            publishing().deploy(ADA, pin, OptionalInt.of(version.id()), true);
+        lab.clock.advance(Duration.ofMinutes(1));
+        lab.node(2).publishing.deploy(ADA, pin, OptionalInt.of(first.id()), true);
+        lab.node(2).isPartitioned = false;
+
+        assertThat(seen().history().live()).contains(first);
+        assertThat(lab.node(2).conflicts.activeAlerts())
+                .singleElement()
+                .asString()
+                .contains("`live version` of model");
+    }
+
     private void keep(int count) throws Exception {
         lab.node(1).options.set(pin, Option.KEPT_VERSIONS, OptionalInt.of(count));
     }

@@ -38,6 +38,7 @@ import org.carrel.cluster.content.ContentArea;
 import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.content.ContentSource;
 import org.carrel.cluster.content.SharedContent;
+import org.carrel.cluster.store.Conflicts;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -181,6 +182,7 @@ final class PublishingFixture implements AutoCloseable {
     final class Machine implements Toolchain, Views, AutoCloseable {
         final int number;
         final ReplicatedStore store;
+        final Conflicts conflicts;
         final PublishedAppStore appStore;
         final ItemOptions options;
         final SharedContent archives;
@@ -219,6 +221,7 @@ final class PublishingFixture implements AutoCloseable {
             NodeName name = new NodeName("n" + number);
 
             store = Stores.on(disk(number), clock);
+            conflicts = Conflicts.watch(store);
             appStore = new PublishedAppStore(store.map(PublishedAppStore.TYPE), accounts);
             options = new ItemOptions(appStore, store.map(ItemOptions.TYPE));
             archives = new SharedContent(
@@ -259,8 +262,8 @@ final class PublishingFixture implements AutoCloseable {
             SynchronousAppStore shared = new SynchronousAppStore(appStore, others);
             pinRetention = new PinRetention(appStore, store, options, archives);
             pins = new Pins(appStore, store.map(Pins.TYPE), pinRetention, options);
-            deployments =
-                    new Deployments(new Deployments.Parts(name, true, shared, pinRetention, archives, rules, clock));
+            deployments = new Deployments(new Deployments.Parts(
+                    name, true, shared, new LiveDeployments(appStore, store), pinRetention, archives, rules, clock));
             PublicApps publicApps = new PublicApps(appStore, store.map(PublicApps.TYPE), options, visitors);
             publicApps.closeUnlessAllowed(audit::add);
             items = new ItemRights(
