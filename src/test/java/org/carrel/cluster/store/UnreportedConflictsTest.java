@@ -36,7 +36,7 @@ class UnreportedConflictsTest {
             "`RevisionAlerts` reports concurrent revisions",
             "revisions",
             "The records are copies of a pin's versions, which nobody edits",
-            "kept-pin-versions");
+            "kept-pin-versions pin-writes");
 
     @Test
     void every_record_type_reports_discarded_changes_or_has_a_reason() throws Exception {

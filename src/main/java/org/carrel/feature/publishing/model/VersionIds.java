@@ -2,6 +2,8 @@ package org.carrel.feature.publishing.model;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// Chooses the IDs of versions. An ID has nine digits, so it fits in an R integer. It never ends in 0, because R might
@@ -20,8 +22,7 @@ public final class VersionIds {
     ///     accept uploads concurrently
     public static int next(VersionHistory history, Instant now, int node, RandomGenerator random) {
         int suffix = node % SUFFIXES / 9 * 10 + node % 9 + 1;
-        long offset = history.versions().stream()
-                .findFirst()
+        long offset = highest(history)
                 .map(newest -> newest.id() / 100
                         - MIN_PREFIX
                         + 1
@@ -31,5 +32,13 @@ public final class VersionIds {
             int id = (MIN_PREFIX + Math.floorMod(offset++, PREFIXES)) * 100 + suffix;
             if (history.version(id).isEmpty()) return id;
         }
+    }
+
+    /// After a partition, the highest ID need not belong to the highest number. An ID that is far ahead dates
+    /// from before the IDs started again, or is a random ID of Carrel 0.10.0.
+    private static Optional<AppVersion> highest(VersionHistory history) {
+        return history.versions().stream()
+                .filter(it -> (it.id() - history.versions().getFirst().id()) / 100 < MIN_PREFIX)
+                .max(Comparator.comparingInt(AppVersion::id));
     }
 }

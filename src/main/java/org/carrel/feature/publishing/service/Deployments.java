@@ -188,14 +188,14 @@ public final class Deployments implements AutoCloseable {
     private void recordOutcome(
             PublishedApp app, Deployment deployment, Deployment.Outcome outcome, Optional<Release> release)
             throws PublishRefusal, InterruptedException {
-        parts.pins().update(app.guid());
+        parts.pins().update(app.guid(), parts.me());
         parts.shared().change(app, known -> {
             VersionHistory history = known.history();
             Optional<Deployment> running = history.deployment(deployment.id()).filter(Deployment::runs);
             return running.isPresent() ? known.with(history.ended(deployment, outcome, release)) : known;
         });
         parts.live().recordIfLive(app.guid(), deployment);
-        parts.pins().update(app.guid());
+        parts.pins().update(app.guid(), parts.me());
     }
 
     private static Deployment.Outcome outcome(Deployment.State state, String error) {

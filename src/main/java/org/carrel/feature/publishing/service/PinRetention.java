@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.util.List;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -10,10 +11,12 @@ import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.DeletedVersions;
 import org.carrel.feature.publishing.model.KeptVersions;
 import org.carrel.feature.publishing.model.Option;
+import org.carrel.feature.publishing.model.PinWrites;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
 
@@ -28,12 +31,16 @@ public final class PinRetention {
                     DeletedVersions::merged,
                     PublishedAppStore.MAX_RECORDS)
             .readBy(NodeGroup.ALL_NODES);
+    private static final RecordType<PinWrites> WRITES = RecordType.of(
+                    "pin-writes", PinWrites.class, PinWrites::merged, PublishedAppStore.MAX_RECORDS)
+            .readBy(NodeGroup.ALL_NODES);
     /// The clients also read this file to search for pins and before they write.
     private static final String METADATA = "/data.txt";
 
     private final PublishedAppStore store;
     private final ItemOptions options;
     private final PerAppRecords<KeptVersions> newest;
+    private final PerAppRecords<PinWrites> writes;
     private final PerAppRecords<DeletedVersions> retired;
     private final PinUses uses;
     private final NamedVersions named;
@@ -43,6 +50,7 @@ public final class PinRetention {
         this.store = store;
         this.options = options;
         newest = store.attach(records.map(TYPE), (app, kept) -> kept.applyTo(app));
+        writes = store.attach(records.map(WRITES), (app, written) -> app.withKept(written.contested()));
         retired = store.attach(records.map(RETIRED), (app, versions) -> versions.removeFrom(app));
         // The uses come last, because they restore expired and retired versions.
         uses = new PinUses(store, records.map(PinUses.TYPE));
@@ -65,18 +73,21 @@ public final class PinRetention {
     }
 
     /// Copies the versions to keep out of the pin's record. Call this method before and after a deployment ends.
-    void update(String guid) throws PublishRefusal, InterruptedException {
+    void update(String guid, NodeName gateway) throws PublishRefusal, InterruptedException {
         Optional<PublishedApp> pin = store.find(guid).filter(PublishedApp::isPin);
         if (pin.isEmpty()) return;
         keepNamedVersions(pin.get());
         OptionalInt chosen = options.number(guid, Option.KEPT_VERSIONS);
+        int count = chosen.orElse(VersionHistory.VERSIONS_KEPT);
+        VersionHistory history = pin.get().history();
         if (chosen.isPresent() || newest.get(guid).isPresent())
-            newest.enforce(
-                    guid,
-                    known -> known.orElse(KeptVersions.NONE)
-                            .keeping(
-                                    chosen.orElse(VersionHistory.VERSIONS_KEPT),
-                                    pin.get().history()));
+            newest.enforce(guid, known -> known.orElse(KeptVersions.NONE).keeping(count, history));
+        Instant now = writes.map().now();
+        writes.enforce(guid, known -> {
+            // A snapshot may have arrived meanwhile, and must not be replaced without its versions.
+            VersionHistory current = store.find(guid).map(PublishedApp::history).orElse(history);
+            return known.orElse(PinWrites.NONE).keeping(count, current, gateway.value(), now);
+        });
     }
 
     /// Reads do not show every need: an item with a user's key reads as that user, and an item may need two versions.

@@ -29,17 +29,26 @@ class VersionIdsTest {
         assertThat(after(999_999_999, 0, 0)).isEqualTo(100_000_001);
     }
 
+    @Test
+    void an_id_is_above_all_ids_that_were_chosen_during_a_partition() {
+        VersionHistory both = VersionHistory.NONE.with(version(123_456_701, 5)).with(version(123_459_902, 2));
+        assertThat(VersionIds.next(both, Instant.EPOCH, 0, new Random(0))).isGreaterThan(123_459_902);
+    }
+
     private static int after(int id, int minutes, int node) {
-        AppVersion newest = new AppVersion(
+        return VersionIds.next(
+                VersionHistory.NONE.with(version(id, 1)), Instant.ofEpochSecond(minutes * 60L), node, new Random(0));
+    }
+
+    private static AppVersion version(int id, int number) {
+        return new AppVersion(
                 id,
-                1,
+                number,
                 new UserId("ada"),
                 Instant.EPOCH,
                 new Digest("0".repeat(64)),
                 1,
                 new Requirements("static", "", ""),
                 Optional.empty());
-        return VersionIds.next(
-                VersionHistory.NONE.with(newest), Instant.ofEpochSecond(minutes * 60L), node, new Random(0));
     }
 }

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.DeletedVersions;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.KeptVersions;
 import org.carrel.feature.publishing.model.Option;
+import org.carrel.feature.publishing.model.PinWrites;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.VersionHistory;
@@ -172,6 +176,47 @@ class PinRetentionTest {
                 .contains("`live version` of model");
     }
 
+    @Test
+    void the_writes_of_the_gateway_that_wrote_less_stay_until_later_writes_displace_them() throws Exception {
+        keep(4);
+        lab.replicate();
+        lab.node(2).isPartitioned = true;
+        for (int i = 0; i < 12; i++) deploy(pin, "hourly " + i);
+        lab.clock.advance(Duration.ofMinutes(1));
+        List<Integer> corrections = new ArrayList<>();
+        for (int i = 0; i < 3; i++)
+            corrections.add(deploy(lab.node(2).publishing, pin, "corrected " + i).id());
+        // The gateways may still be doing this in the background.
+        lab.node(1).pinRetention.update(pin, new NodeName("n1"));
+        lab.node(2).pinRetention.update(pin, new NodeName("n2"));
+        lab.node(2).isPartitioned = false;
+
+        assertThat(seen().history().live().map(AppVersion::id)).contains(corrections.getLast());
+        write(1);
+        assertThat(readableIds()).containsAll(corrections);
+        write(3);
+        Await.until("the corrections expire", () -> readableIds().stream().noneMatch(corrections::contains));
+    }
+
+    @Test
+    void concurrent_snapshots_merge_in_any_order() throws Exception {
+        write(3);
+        VersionHistory history = seen().history();
+        MergeLaws.check(
+                PinWrites.NONE,
+                PinWrites::merged,
+                (known, by, random) -> known.keeping(random.nextInt(1, 4), history, by, Instant.EPOCH));
+    }
+
+    private List<Integer> readableIds() {
+        PublishedApp app = seen();
+        return app.history()
+                .built()
+                .filter(app::audienceMayRead)
+                .map(AppVersion::id)
+                .toList();
+    }
+
     private void keep(int count) throws Exception {
         lab.node(1).options.set(pin, Option.KEPT_VERSIONS, OptionalInt.of(count));
     }
@@ -216,12 +261,15 @@ class PinRetentionTest {
     }
 
     private AppVersion deploy(String guid, String code) throws Exception {
+        return deploy(publishing(), guid, code);
+    }
+
+    private AppVersion deploy(Publishing gateway, String guid, String code) throws Exception {
         lab.runtime = guid.equals(pin) ? Map.of("mode", "static", Release.PIN, "true") : Map.of();
-        AppVersion version = publishing().upload(ADA, guid, PublishingFixture.bundle(code));
-        Deployment deployment = publishing().deploy(ADA, guid, OptionalInt.of(version.id()), true);
+        AppVersion version = gateway.upload(ADA, guid, PublishingFixture.bundle(code));
+        Deployment deployment = gateway.deploy(ADA, guid, OptionalInt.of(version.id()), true);
         while (deployment.runs())
-            deployment = publishing()
-                    .await(ADA.who(), deployment.id(), 1000, Duration.ofSeconds(1))
+            deployment = gateway.await(ADA.who(), deployment.id(), 1000, Duration.ofSeconds(1))
                     .deployment();
 
         return version;
