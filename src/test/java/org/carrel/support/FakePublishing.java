@@ -171,12 +171,12 @@ public class FakePublishing implements Publishing {
 
     @Override
     public PublishedApp rename(Actor asker, String which, String name, String title) {
-        return save(record.withNames(new AppNames(name, title, app.app()), WRITER));
+        return save(record.withNames(new AppNames(name, title, app.app()), FakeAgent.NOW, WRITER));
     }
 
     @Override
     public PublishedApp describe(Actor asker, String which, String description) {
-        return save(record.withDescription(description, WRITER));
+        return save(record.withDescription(description, FakeAgent.NOW, WRITER));
     }
 
     @Override

@@ -61,10 +61,10 @@ public final class UserProfiles {
             return new Stored(profile.merged(other.profile), invitationMailed.merged(other.invitationMailed), false);
         }
 
-        Stored with(UserProfile next, String by) {
+        Stored with(UserProfile next, Instant now, String by) {
             boolean sameAddress = next.agreesOn(UserProfile::email, profile.value());
             return new Stored(
-                    profile.set(next, by),
+                    profile.setAt(now, next, by),
                     sameAddress ? invitationMailed : invitationMailed.set(Instant.EPOCH, by),
                     erased);
         }
@@ -102,7 +102,8 @@ public final class UserProfiles {
 
     public void set(AccountId account, UserProfile profile) throws IOException {
         if (!profile.equals(of(account)))
-            records.update(account.value(), known -> known.orElse(Stored.NONE).with(profile, records.writer()));
+            records.update(
+                    account.value(), known -> known.orElse(Stored.NONE).with(profile, records.now(), records.writer()));
     }
 
     /// Returns when an invitation was last sent to the account's current address, or the epoch if none was sent.

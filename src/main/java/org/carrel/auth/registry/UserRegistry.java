@@ -351,8 +351,8 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     void handOver(AccountId removed, AccountId heir) throws IOException {
         handOvers.update(
                 removed.value(),
-                known -> new HandOver(known.map(it -> it.heir().set(heir, writer()))
-                        .orElseGet(() -> new Latest<>(1, writer(), heir))));
+                known -> new HandOver(known.map(it -> it.heir().setAt(clock.instant(), heir, writer()))
+                        .orElseGet(() -> Latest.firstAt(clock.instant(), heir, writer()))));
         handOvers.awaitReplication();
     }
 

@@ -53,8 +53,7 @@ public record Variables(Map<String, Variable> byName) {
 
         Variable set(Optional<SecretValue> next, Instant now, LegacyRevision above, String by) {
             return new Variable(
-                    setting.setAbove(Math.max(above.value(), setting.rankAt(now)), new Setting(next, now), by),
-                    above.set(present, next.isPresent(), by));
+                    above.setAt(now, setting, new Setting(next, now), by), above.set(present, next.isPresent(), by));
         }
 
         private Variable withoutRemovedValue() {

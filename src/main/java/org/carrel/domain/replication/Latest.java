@@ -41,6 +41,7 @@ public record Latest<T>(
         return none.replacedAbove(none.rankAt(now), value, by);
     }
 
+    /// Of two concurrent values, the one with more changes wins. Use [#setAt] for a value that people choose.
     public Latest<T> set(T next, String by) {
         return setAbove(revision, next, by);
     }

@@ -1,5 +1,6 @@
 package org.carrel.domain.replication;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -23,8 +24,9 @@ public record LegacyRevision(long value) {
         return new Right(inForce, Map.of(WRITER, COUNTERS_PER_REVISION * value + (inForce ? 0 : 1)));
     }
 
-    public <T> Latest<T> set(Latest<T> field, T next, String by) {
-        return field.setAbove(value, next, by);
+    /// Like [Latest#setAt], but the change also wins over the imported copies.
+    public <T> Latest<T> setAt(Instant now, Latest<T> field, T next, String by) {
+        return field.setAbove(Math.max(value, field.rankAt(now)), next, by);
     }
 
     public Right grant(Right right) {

@@ -1,5 +1,6 @@
 package org.carrel.feature.notices;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.cluster.store.RecordType;
@@ -18,8 +19,8 @@ public record Announcement(Latest<Optional<NoticeInfo>> notice) implements Edite
             .validIf((key, announcement) -> key.equals(KEY) && announcement.isValid());
 
     /// @param by this node's writer ID in the store
-    Announcement set(Optional<Notice> next, String by) {
-        return new Announcement(notice.set(next.map(NoticeInfo::of), by));
+    Announcement set(Optional<Notice> next, Instant now, String by) {
+        return new Announcement(notice.setAt(now, next.map(NoticeInfo::of), by));
     }
 
     Announcement merged(Announcement other) {

@@ -29,7 +29,7 @@ public record NoticeBoard(ReplicatedMap<Announcement> records, Supplier<List<Not
                 .filter(end -> !end.isAfter(time.instant()))
                 .isPresent()) throw new IllegalArgumentException("until: must be in the future; choose a later time");
         Function<Optional<Announcement>, Announcement> change =
-                known -> known.orElse(Announcement.NONE).set(notice, records.writer());
+                known -> known.orElse(Announcement.NONE).set(notice, records.now(), records.writer());
         try {
             if (notice.isPresent()) records.update(Announcement.KEY, change);
             else records.enforce(Announcement.KEY, change);

@@ -19,7 +19,10 @@ class UserProfilesTest {
                             case 0 -> Stored.ERASED;
                             case 1, 2, 3, 4, 5 -> stored.mailedAt(Instant.ofEpochSecond(random.nextInt(9)), writer);
                             default ->
-                                stored.with(new UserProfile(writer, random.nextInt(3) + "@uni.example", ""), writer);
+                                stored.with(
+                                        new UserProfile(writer, random.nextInt(3) + "@uni.example", ""),
+                                        Instant.EPOCH,
+                                        writer);
                         }));
     }
 

@@ -70,8 +70,9 @@ class LegacyNoticeTest {
         Thread thread = Thread.ofPlatform().start(waiting);
         Await.until("it waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
         board.announce(Optional.of(info("new").notice()));
+        long stamp = Announcement.NONE.notice().rankAt(clock.instant()) + 1;
         assertThat(waiting.get(20, TimeUnit.SECONDS))
-                .isEqualTo(new LegacyNotice.Response(NODE.value(), 8, info("new")));
+                .isEqualTo(new LegacyNotice.Response(NODE.value(), stamp, info("new")));
     }
 
     @Test

@@ -89,8 +89,10 @@ class NoticeBoardTest {
         MergeLaws.check(
                 Announcement.NONE,
                 Announcement::merged,
-                (record, by, random) ->
-                        record.set(Optional.of(always("n" + random.nextInt(3))).filter(_ -> random.nextBoolean()), by));
+                (record, by, random) -> record.set(
+                        Optional.of(always("n" + random.nextInt(3))).filter(_ -> random.nextBoolean()),
+                        Instant.EPOCH,
+                        by));
     }
 
     @Test

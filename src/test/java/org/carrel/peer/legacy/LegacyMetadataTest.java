@@ -144,7 +144,7 @@ class LegacyMetadataTest {
                 "lab",
                 known -> known.orElseThrow()
                         .drained(false, "n")
-                        .resized(settings(1, 5), Optional.of(3), Optional.empty(), "n"));
+                        .resized(settings(1, 5), Optional.of(3), Optional.empty(), Instant.EPOCH, "n"));
         overrides.merge(Map.of("lab", copy));
         assertThat(rules()).isEqualTo(settings(3, 10));
     }

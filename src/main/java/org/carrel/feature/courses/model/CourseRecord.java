@@ -109,15 +109,17 @@ public record CourseRecord(
                 .toList();
         for (AppId app : removed) allowed = allowed.revoke(app.value(), by);
         CourseRecord next = new CourseRecord(
-                above.set(title, course.title(), by),
-                above.set(groups, course.groups(), by),
-                removed.isEmpty() ? above.set(apps, course.apps(), by) : apps.revokeAt(now, course.apps(), by),
+                above.setAt(now, title, course.title(), by),
+                above.setAt(now, groups, course.groups(), by),
+                removed.isEmpty()
+                        ? above.setAt(now, apps, course.apps(), by)
+                        : apps.revokeAt(now, course.apps(), by),
                 allowed,
-                above.set(people, course.people(), by),
-                above.set(times, Times.of(course.schedule()), by),
-                above.set(warm, course.warm(), by),
-                above.set(reserve, course.reserve(), by),
-                above.set(editors, course.editors(), by),
+                above.setAt(now, people, course.people(), by),
+                above.setAt(now, times, Times.of(course.schedule()), by),
+                above.setAt(now, warm, course.warm(), by),
+                above.setAt(now, reserve, course.reserve(), by),
+                above.setAt(now, editors, course.editors(), by),
                 deleted,
                 changes);
         return next.equals(this) ? this : next.with(deleted, changes.increment(PLAN, by));

@@ -1,5 +1,6 @@
 package org.carrel.feature.pools.model;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.replication.ChangeCounts;
@@ -60,12 +61,15 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
     }
 
     /// @throws IllegalArgumentException if the numbers conflict with each other or with the settings
-    public PoolOverride resized(PoolRules settings, Optional<Integer> minFree, Optional<Integer> max, String by) {
+    public PoolOverride resized(
+            PoolRules settings, Optional<Integer> minFree, Optional<Integer> max, Instant time, String by) {
         Size now = sizeFor(settings);
         Size next = new Size(minFree.orElse(now.minFree()), max.orElse(now.max()), now.insteadOf());
         rules(settings, next, false);
         return new PoolOverride(
-                changes.revisionOf(CHOICE).set(size, Optional.of(next), by), serving, changes.increment(CHOICE, by));
+                changes.revisionOf(CHOICE).setAt(time, size, Optional.of(next), by),
+                serving,
+                changes.increment(CHOICE, by));
     }
 
     public PoolOverride drained(boolean draining, String by) {

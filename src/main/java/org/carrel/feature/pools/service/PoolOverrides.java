@@ -24,7 +24,8 @@ public record PoolOverrides(ReplicatedMap<PoolOverride> records) {
             throws IOException, InterruptedException {
         records.update(
                 settings.name(),
-                known -> known.orElse(PoolOverride.NONE).resized(settings, minFree, max, records.writer()));
+                known -> known.orElse(PoolOverride.NONE)
+                        .resized(settings, minFree, max, records.now(), records.writer()));
         records.awaitReplication();
     }
 

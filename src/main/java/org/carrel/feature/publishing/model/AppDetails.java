@@ -1,5 +1,6 @@
 package org.carrel.feature.publishing.model;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.Digest;
@@ -19,12 +20,12 @@ public record AppDetails(Latest<Optional<Picture>> picture, Latest<Long> memoryL
         }
     }
 
-    public AppDetails withPicture(Optional<Picture> next, String by) {
-        return new AppDetails(picture.set(next, by), memoryLimit);
+    public AppDetails withPicture(Optional<Picture> next, Instant now, String by) {
+        return new AppDetails(picture.setAt(now, next, by), memoryLimit);
     }
 
-    public AppDetails withMemoryLimit(long bytes, String by) {
-        return new AppDetails(picture, memoryLimit.set(bytes, by));
+    public AppDetails withMemoryLimit(long bytes, Instant now, String by) {
+        return new AppDetails(picture, memoryLimit.setAt(now, bytes, by));
     }
 
     public AppDetails merged(AppDetails other) {

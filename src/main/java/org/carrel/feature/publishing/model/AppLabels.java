@@ -1,5 +1,6 @@
 package org.carrel.feature.publishing.model;
 
+import java.time.Instant;
 import java.util.Objects;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.replication.Latest;
@@ -32,20 +33,20 @@ public record AppLabels(
         return next.app().equals(address.value().id()) ? address.value() : AppAddress.of(next.app());
     }
 
-    AppLabels set(AppNames next, LegacyRevision above, String by) {
+    AppLabels set(AppNames next, Instant now, LegacyRevision above, String by) {
         return new AppLabels(
-                above.set(name, next.name(), by),
-                above.set(title, next.title(), by),
-                above.set(address, addressFor(next), by),
+                above.setAt(now, name, next.name(), by),
+                above.setAt(now, title, next.title(), by),
+                above.setAt(now, address, addressFor(next), by),
                 description);
     }
 
     AppLabels at(AppAddress next, LegacyRevision above, String by) {
-        return new AppLabels(name, title, above.set(address, next, by), description);
+        return new AppLabels(name, title, address.setAbove(above.value(), next, by), description);
     }
 
-    AppLabels described(String next, String by) {
-        return new AppLabels(name, title, address, description.set(next, by));
+    AppLabels described(String next, Instant now, String by) {
+        return new AppLabels(name, title, address, description.setAt(now, next, by));
     }
 
     AppLabels merged(AppLabels other) {

@@ -86,7 +86,7 @@ public record AppRecord(
     public static AppRecord create(String guid, int id, AccountId publisher, AppNames names, Instant now, String by) {
         AppRights rights =
                 new AppRights(Rights.of(Set.of(publisher.value())), Right.NEVER_GIVEN, Rights.NONE, Rights.NONE);
-        return empty(guid, id, publisher, now).withNames(names, by).with(rights, by);
+        return empty(guid, id, publisher, now).withNames(names, now, by).with(rights, by);
     }
 
     /// Returns the app with its account IDs resolved to the current user names.
@@ -112,14 +112,14 @@ public record AppRecord(
                 Optional.empty());
     }
 
-    public AppRecord withNames(AppNames names, String by) {
-        return with(labels.set(names, changes.revisionOf(LABELS), by), by);
+    public AppRecord withNames(AppNames names, Instant now, String by) {
+        return with(labels.set(names, now, changes.revisionOf(LABELS), by), by);
     }
 
     /// Sets the description without updating the counts in `changes`. Those counts exist for earlier Carrel
     /// versions, which do not support descriptions.
-    public AppRecord withDescription(String description, String by) {
-        return with(labels.described(description, by), rights, trusted, variables, changes);
+    public AppRecord withDescription(String description, Instant now, String by) {
+        return with(labels.described(description, now, by), rights, trusted, variables, changes);
     }
 
     public AppRecord withAddress(AppAddress address, String by) {

@@ -46,8 +46,9 @@ public record ProcessRanges(PerAppRecords<Stored> records, int limit) {
         ProcessRange before = of(app.guid());
         records.update(
                 app.guid(),
-                known -> new Stored(
-                        known.orElse(Stored.DEFAULT).range().set(new ProcessRange(min, max), records.writer())));
+                known -> new Stored(known.orElse(Stored.DEFAULT)
+                        .range()
+                        .setAt(records.map().now(), new ProcessRange(min, max), records.writer())));
         if (!of(app.guid()).equals(before)) publishing.auditChange(actor, app, "processes", min + " to " + max);
     }
 }

@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,8 @@ public final class AppDetailsStore {
     }
 
     public void setMemoryLimit(String guid, long bytes) throws PublishRefusal {
-        records.update(guid, known -> known.orElse(AppDetails.NONE).withMemoryLimit(bytes, records.writer()));
+        Instant now = records.map().now();
+        records.update(guid, known -> known.orElse(AppDetails.NONE).withMemoryLimit(bytes, now, records.writer()));
     }
 
     public Optional<Picture> picture(String guid) {
@@ -57,8 +59,9 @@ public final class AppDetailsStore {
             PictureFormat format = PictureFormat.of(image);
             return new Picture(archives.put(image), format.mediaType());
         });
+        Instant now = records.map().now();
         records.update(
-                guid, known -> known.orElse(AppDetails.NONE).withPicture(Optional.of(picture), records.writer()));
+                guid, known -> known.orElse(AppDetails.NONE).withPicture(Optional.of(picture), now, records.writer()));
         deleteUnusedPictures();
     }
 
@@ -76,7 +79,9 @@ public final class AppDetailsStore {
     }
 
     public void removePicture(String guid) throws PublishRefusal {
-        records.enforce(guid, known -> known.orElse(AppDetails.NONE).withPicture(Optional.empty(), records.writer()));
+        Instant now = records.map().now();
+        records.enforce(
+                guid, known -> known.orElse(AppDetails.NONE).withPicture(Optional.empty(), now, records.writer()));
     }
 
     /// Returns the app's picture, once this node has downloaded it.

@@ -266,7 +266,7 @@ public record PublishedApps(
                 ? AppNames.of(next, shown, catalog.takenNames(found.guid(), found.publisher()))
                 : new AppNames(next, shown, old.app());
         if (names.equals(old)) return found;
-        PublishedApp changed = shared.change(found, known -> known.withNames(names, store().writer()));
+        PublishedApp changed = shared.change(found, known -> known.withNames(names, now(), store().writer()));
         auditChange(actor, changed, "title", names.displayName());
         return changed;
     }
@@ -379,7 +379,8 @@ public record PublishedApps(
                     "a description must be one line of at most {limit} characters",
                     AppLabels.MAX_DESCRIPTION_LENGTH));
         if (description.equals(found.description())) return found;
-        PublishedApp changed = shared.change(found, known -> known.withDescription(description, store().writer()));
+        PublishedApp changed =
+                shared.change(found, known -> known.withDescription(description, now(), store().writer()));
         auditChange(actor, changed, "description", description);
         return changed;
     }

@@ -3,6 +3,7 @@ package org.carrel.feature.pools.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.idle.IdlePolicy;
@@ -25,7 +26,7 @@ public class PoolOverrideTest {
     }
 
     private static PoolOverride resized(PoolOverride override, int max, String by) {
-        return override.resized(settings(1, 5), Optional.empty(), Optional.of(max), by);
+        return override.resized(settings(1, 5), Optional.empty(), Optional.of(max), Instant.EPOCH, by);
     }
 
     @Test

@@ -216,14 +216,14 @@ class LateUpgradeTest {
     private AppRecord opened(AppRecord app, String text) {
         return app.withPermissions(OPEN, NAMES, "n")
                 .withTrusted(true, "n")
-                .withNames(names(text), "n")
+                .withNames(names(text), clock.instant(), "n")
                 .withVariables(Map.of("DB", Optional.of(new SecretValue(text))), clock.instant(), "n");
     }
 
     private AppRecord closedAgain(AppRecord app) {
         return app.withPermissions(CLOSED, NAMES, "n")
                 .withTrusted(false, "n")
-                .withNames(names(""), "n")
+                .withNames(names(""), clock.instant(), "n")
                 .withVariables(Map.of("DB", Optional.empty()), clock.instant(), "n");
     }
 

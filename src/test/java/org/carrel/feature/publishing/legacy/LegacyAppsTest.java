@@ -119,7 +119,7 @@ class LegacyAppsTest {
     void every_local_change_gets_a_higher_stamp_and_its_echo_changes_nothing() throws IOException {
         change(app -> app.withPermissions(OPEN, names, "n")
                 .withTrusted(true, "n")
-                .withNames(new AppNames("ebb", "", new AppId("tides")), "n")
+                .withNames(new AppNames("ebb", "", new AppId("tides")), clock.instant(), "n")
                 .withVariables(Map.of("DB", Optional.empty()), clock.instant(), "n"));
         LegacyApp sent = exported();
         assertThat(List.of(

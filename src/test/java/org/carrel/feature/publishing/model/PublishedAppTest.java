@@ -64,6 +64,7 @@ class PublishedAppTest {
                 app.withNames(
                         new AppNames(
                                 "n" + random.nextInt(2), "T" + random.nextInt(3), new AppId("a" + random.nextInt(2))),
+                        NOW,
                         by);
             case 3 ->
                 app.withPermissions(
@@ -147,7 +148,8 @@ class PublishedAppTest {
                         switch (random.nextInt(5)) {
                             case 0 -> app.withVariables(variable("V" + random.nextInt(2), "x" + step), NOW, "n" + at);
                             case 1 -> app.withVariables(Map.of("V0", Optional.empty()), NOW, "n" + at);
-                            case 2 -> app.withNames(new AppNames("tides", "T" + step, new AppId("tides")), "n" + at);
+                            case 2 ->
+                                app.withNames(new AppNames("tides", "T" + step, new AppId("tides")), NOW, "n" + at);
                             case 3 -> deployed(app, step, State.values()[random.nextInt(4)], random.nextBoolean());
                             default -> app.merged(copies.get(random.nextInt(3)));
                         });
@@ -164,13 +166,25 @@ class PublishedAppTest {
     @Test
     void concurrent_changes_to_different_fields_are_both_kept() {
         AppRecord merged = NEW.withVariables(variable("A", "1"), NOW, "a")
-                .withNames(new AppNames("ebb", "Tides", new AppId("tides")), "a")
+                .withNames(new AppNames("ebb", "Tides", new AppId("tides")), NOW, "a")
                 .merged(NEW.withVariables(variable("B", "2"), NOW, "b")
                         .withTrusted(true, "b")
-                        .withNames(new AppNames("tides", "Ebb", new AppId("tides")), "b"));
+                        .withNames(new AppNames("tides", "Ebb", new AppId("tides")), NOW, "b"));
         assertThat(merged.variables().values()).containsOnlyKeys("A", "B");
         assertThat(merged.trusted().inForce()).isTrue();
         assertThat(merged.labels().names()).isEqualTo(new AppNames("ebb", "Ebb", new AppId("tides")));
+    }
+
+    @Test
+    void the_later_title_and_description_win_over_any_number_of_earlier_changes() {
+        AppRecord busy = NEW;
+        for (int i = 1; i <= 5; i++)
+            busy = busy.withNames(new AppNames("tides", "T" + i, new AppId("tides")), NOW.plusSeconds(i), "z")
+                    .withDescription("D" + i, NOW.plusSeconds(i), "z");
+        Instant later = NOW.plusSeconds(60);
+        AppRecord last = NEW.withNames(new AppNames("tides", "Last", new AppId("tides")), later, "a")
+                .withDescription("Last", later, "a");
+        assertThat(busy.merged(last).labels()).isEqualTo(last.labels());
     }
 
     @Test

@@ -67,7 +67,7 @@ final class AppsSimulation implements SimulatedFeature {
             case 1 -> {
                 String title = "title " + cluster.nextNumber();
                 AppNames names = new AppNames(app.names().name(), title, app.app());
-                change(node, app, "sets " + title + " for", it -> it.withNames(names, node.run));
+                change(node, app, "sets " + title + " for", it -> it.withNames(names, node.clock.instant(), node.run));
                 model.add(node, carrier(app.guid()), app.guid() + " title", title);
             }
             case 2 -> {
