@@ -169,7 +169,7 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
 
     @Override
     public Optional<Login> byCertificate(UserId named, Instant issued) {
-        BooleanSupplier isOwn = () -> accounts.owns(named, accounts.idAt(named, issued));
+        BooleanSupplier isOwn = () -> accounts.isAccountOf(named, accounts.idAt(named, issued));
         return userDirectory.find(named).filter(_ -> isOwn.getAsBoolean()).map(account -> {
             noteAuthenticated(named);
             Principal principal = account.principal(Set.of(Scope.USE));

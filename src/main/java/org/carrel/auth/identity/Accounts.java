@@ -60,12 +60,24 @@ public interface Accounts {
         return idOf(name);
     }
 
-    /// Returns the current name of the user who owns the account's data. This is the account's own user, unless an
-    /// administrator has transferred the data to someone else.
+    /// Returns the current name of the account's user. Use this method for everything that was granted to the
+    /// account. Only a hand-over by Carrel 0.17.0 or earlier leads to another person (docs/adr/0136).
     ///
     /// An account's name can change if a network partition has produced two accounts with the same name.
-    /// @return empty if the account was removed without a transfer, or has not been replicated to this node yet
+    /// @return empty if the account was removed, or has not been replicated to this node yet
     Optional<UserId> nameOf(AccountId account);
+
+    /// Like [#nameOf], but after a hand-over returns the recipient. Use this method only for what the account
+    /// owned, such as its files.
+    default Optional<UserId> ownerOf(AccountId account) {
+        return nameOf(account);
+    }
+
+    /// Returns whether the account is that of the name's current holder. Unlike [#owns], this method ignores
+    /// hand-overs.
+    default boolean isAccountOf(UserId name, AccountId account) {
+        return nameOf(account).filter(name::equals).isPresent();
+    }
 
     /// The person's name from a class list. Only gateways know it.
     default Optional<String> realNameOf(AccountId account) {
@@ -79,7 +91,7 @@ public interface Accounts {
     /// Returns whether the current holder of the name owns the account's data. Use this method instead of comparing
     /// account IDs, because one user can own several accounts.
     default boolean owns(UserId name, AccountId account) {
-        return nameOf(account).filter(name::equals).isPresent();
+        return ownerOf(account).filter(name::equals).isPresent();
     }
 
     /// Records user names that occur in data from an earlier Carrel version. A name without an account belonged to

@@ -42,6 +42,12 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
                 && (accounts.isRemoved(account) || accounts.nameOf(account).isPresent());
     }
 
+    /// Like [#isGone], but a hand-over changes nothing, because the account was only a guest of another user.
+    public boolean isGuestGone(UserId name, AccountId account) {
+        return !accounts.isAccountOf(name, account)
+                && (accounts.isRemoved(account) || accounts.nameOf(account).isPresent());
+    }
+
     /// Follows the sender of an open request. The result has the user's current groups, and is empty once the account
     /// can no longer sign in or has lost the administrator's role. A sender without an account never changes.
     public Supplier<Optional<Principal>> follow(Principal who) {

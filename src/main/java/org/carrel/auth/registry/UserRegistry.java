@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
@@ -22,6 +23,7 @@ import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.file.UsersFileContent;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.Possessions;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
@@ -37,6 +39,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
+import org.jspecify.annotations.Nullable;
 
 /// Stores all accounts that are not in a users file, and maps user names to accounts. Removed accounts are kept
 /// forever, so that they can be distinguished from a new user with the same name. Reads never block.
@@ -100,9 +103,15 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     /// @param account the account, or empty if the user is not allowed to sign in
     private record Entry(RegisteredUser user, Optional<Account> account) {}
 
-    record HandOver(Latest<AccountId> heir) implements Edited {
+    /// @param ownedOnly true if the heir gets only what the account owned. Null if the heir takes the account's
+    ///     place in everything, as in all records of Carrel 0.17.0 and earlier
+    record HandOver(Latest<AccountId> heir, @Nullable Boolean ownedOnly) implements Edited {
         HandOver merged(HandOver other) {
-            return new HandOver(heir.merged(other.heir));
+            return new HandOver(heir.merged(other.heir), includesGrants() ? other.ownedOnly : ownedOnly);
+        }
+
+        boolean includesGrants() {
+            return ownedOnly == null;
         }
 
         @Override
@@ -226,13 +235,34 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     @Override
     public Optional<UserId> nameOf(AccountId account) {
         if (account.storageOwner().isPresent()) return Optional.empty();
-        AccountId owner = account;
-        for (int step = 0; step < MAX_HAND_OVERS && isRemoved(owner); step++) {
-            Optional<AccountId> heir = heirOf(owner);
-            if (heir.isEmpty()) break;
-            owner = heir.get();
+        return currentNameOf(withHeirs(account, HandOver::includesGrants).getLast());
+    }
+
+    @Override
+    public Optional<UserId> ownerOf(AccountId account) {
+        if (account.storageOwner().isPresent()) return Optional.empty();
+        return currentNameOf(withHeirs(account, _ -> true).getLast());
+    }
+
+    /// Returns the account, followed by its successive heirs.
+    private List<AccountId> withHeirs(AccountId account, Predicate<HandOver> counts) {
+        List<AccountId> chain = new ArrayList<>(List.of(account));
+        while (chain.size() <= MAX_HAND_OVERS && isRemoved(chain.getLast())) {
+            Optional<HandOver> next =
+                    handOvers.get(storedIdOf(chain.getLast()).value()).filter(counts);
+            if (next.isEmpty()) break;
+            chain.add(next.get().heir().value());
         }
-        return currentNameOf(owner);
+        return chain;
+    }
+
+    Possessions.Leaver leaver(AccountId removed) {
+        return new Possessions.Leaver(
+                id -> leadsTo(id, removed, HandOver::includesGrants), id -> leadsTo(id, removed, _ -> true));
+    }
+
+    private boolean leadsTo(AccountId account, AccountId heir, Predicate<HandOver> counts) {
+        return withHeirs(account, counts).stream().map(this::storedIdOf).anyMatch(heir::equals);
     }
 
     private Optional<UserId> currentNameOf(AccountId account) {
@@ -344,24 +374,33 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         return Stream.concat(
                         user(name).map(RegisteredUser::id).stream(),
                         historyOf(name).allIds())
-                .filter(id -> isRemoved(id) && nameOf(id).isEmpty())
+                .filter(id -> isRemoved(id) && ownerOf(id).isEmpty())
                 .findFirst();
     }
 
+    /// Gives what the account owned to another person.
     void handOver(AccountId removed, AccountId heir) throws IOException {
+        recordHeir(removed, heir, true);
+    }
+
+    /// Lets another account of the same person take the removed account's place in everything.
+    void continueAs(AccountId removed, AccountId next) throws IOException {
+        recordHeir(removed, next, null);
+    }
+
+    private void recordHeir(AccountId removed, AccountId heir, @Nullable Boolean ownedOnly) throws IOException {
         handOvers.update(
                 removed.value(),
-                known -> new HandOver(known.map(it -> it.heir().setAt(clock.instant(), heir, writer()))
-                        .orElseGet(() -> Latest.firstAt(clock.instant(), heir, writer()))));
+                known -> new HandOver(
+                        known.map(it -> it.heir().setAt(clock.instant(), heir, writer()))
+                                .orElseGet(() -> Latest.firstAt(clock.instant(), heir, writer())),
+                        ownedOnly));
         handOvers.awaitReplication();
     }
 
-    private Optional<AccountId> heirOf(AccountId removed) {
-        AccountId id = historyOf(removed.originalName())
-                .find(removed)
-                .map(RegisteredUser::id)
-                .orElse(removed);
-        return handOvers.get(id.value()).map(it -> it.heir().value());
+    /// Resolves an ID that was derived before the account existed.
+    private AccountId storedIdOf(AccountId id) {
+        return historyOf(id.originalName()).find(id).map(RegisteredUser::id).orElse(id);
     }
 
     private void index(RegisteredUser stored) {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
+import org.carrel.auth.identity.Possessions;
 import org.carrel.auth.registry.RemoteUserNames.Availability;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
@@ -234,7 +235,7 @@ public final class UserService {
         // A user who is still in the users file is the same person, and keeps the files and apps.
         if (outcome instanceof Outcome.Done(var removed) && usersFile.find(name).isPresent()) {
             registry.recordUsersOutsideRegistry(List.of(name));
-            registry.handOver(removed.id(), registry.idOf(name));
+            registry.continueAs(removed.id(), registry.idOf(name));
         }
         return outcome;
     }
@@ -252,19 +253,34 @@ public final class UserService {
         return registry.historyOf(name).nextGeneration() > 0;
     }
 
-    /// Transfers the files and apps of a removed user to another user. Tokens and sign-ins are never transferred.
+    /// Transfers what a removed user owned to another user. Tokens, sign-ins and anything that others shared
+    /// with the removed user are never transferred.
     /// @param from the removed user's name, which may now be the recipient's name
     /// @return the reason if the transfer was refused
     public Optional<String> handOver(UserId from, UserId recipient) throws IOException {
-        if (user(recipient).isEmpty() && usersFile.find(recipient).isEmpty())
-            return Optional.of("the user " + recipient + " does not exist; add the user first");
+        Optional<String> problem = recipientProblem(recipient);
+        if (problem.isPresent()) return problem;
         Optional<AccountId> removed = registry.lastAbandoned(from);
-        if (removed.isEmpty())
-            return Optional.of("there is nothing to hand over from " + from
-                    + ". Files and apps can be handed over only once, and only from a removed user. If " + from
-                    + " is still a user, remove that user first");
+        if (removed.isEmpty()) return Optional.of(nothingToHandOver(from));
         registry.handOver(removed.get(), registry.idOf(recipient));
         return Optional.empty();
+    }
+
+    /// Returns the removed user whose possessions [#handOver] would transfer.
+    public Optional<Possessions.Leaver> leaver(UserId from) {
+        return registry.lastAbandoned(from).map(registry::leaver);
+    }
+
+    public Optional<String> recipientProblem(UserId recipient) {
+        return user(recipient).isEmpty() && usersFile.find(recipient).isEmpty()
+                ? Optional.of("the user " + recipient + " does not exist; add the user first")
+                : Optional.empty();
+    }
+
+    public static String nothingToHandOver(UserId from) {
+        return "there is nothing to hand over from " + from
+                + ". Files and apps can be handed over only once, and only from a removed user. If " + from
+                + " is still a user, remove that user first";
     }
 
     private Outcome change(UserId name, UnaryOperator<Administered> change) throws IOException, InterruptedException {

@@ -3,7 +3,9 @@ package org.carrel.feature.publishing;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.auth.identity.Possessions;
 import org.carrel.auth.identity.RightsByName;
+import org.carrel.base.AlertSource;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -18,6 +20,7 @@ import org.carrel.feature.publishing.scaling.RemoteScalingPeer;
 import org.carrel.feature.publishing.schedules.RemoteRunExecutor;
 import org.carrel.feature.publishing.schedules.ScheduleLimits;
 import org.carrel.feature.publishing.service.PublishedAppStore;
+import org.carrel.feature.publishing.service.PublishedPossessions;
 import org.carrel.feature.publishing.service.PublishingCalls;
 import org.carrel.feature.publishing.service.PublishingReader;
 import org.carrel.peer.rpc.NodeProtocol;
@@ -63,6 +66,9 @@ public final class PublishingFeature implements Feature {
                 RightsByName.class, node.settings.of(PublishingReader.SECTION).publishers()::lists);
         PublishedAppStore store = new PublishedAppStore(records, node.users.registry);
         node.extensions.provide(RightsByName.class, store::isSharedWith);
+        PublishedPossessions possessions = new PublishedPossessions(store, node.users.registry);
+        node.extensions.provide(Possessions.class, possessions);
+        node.extensions.provide(AlertSource.class, possessions);
         return new PublishingStartup(node, store);
     }
 }

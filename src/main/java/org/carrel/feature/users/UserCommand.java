@@ -1,6 +1,8 @@
 package org.carrel.feature.users;
 
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -433,11 +435,12 @@ public final class UserCommand extends CommandWithSubcommands {
             name = "hand-over",
             description = {
                 "Give a removed user's files and published apps to another user.",
-                "The removed user's API tokens are not transferred."
+                "API tokens, and items that others shared with the removed user, are not transferred."
             },
             footer = {
                 "",
                 "Examples:",
+                "  carrel user hand-over ada ben --dry-run",
                 "  carrel user hand-over ada ben",
                 "  carrel user hand-over ada ada   # from the removed ada to a new user named ada"
             })
@@ -448,9 +451,13 @@ public final class UserCommand extends CommandWithSubcommands {
         @Parameters(index = "1", paramLabel = "USER", description = "The user who receives the files and apps.")
         String recipient = "";
 
+        @Option(names = "--dry-run", description = "List what would be transferred, and change nothing.")
+        boolean dryRun;
+
         @Override
         public Integer call() throws IOException, CommandException {
             String path = path(removed) + "/hand-over";
+            if (dryRun) return preview(path + "?to=" + URLEncoder.encode(recipient, StandardCharsets.UTF_8));
             send(client -> {
                 client.post(path, new HandOverRequest(recipient));
                 return recipient;
@@ -458,6 +465,18 @@ public final class UserCommand extends CommandWithSubcommands {
             printResult(
                     Map.of("from", removed, "to", recipient),
                     "The files and apps of the removed user " + removed + " now belong to " + recipient + ".");
+            return ExitCode.OK.code();
+        }
+
+        private int preview(String path) throws IOException {
+            List<HandOverChange> changes = server.options.client(environment()).list(path, HandOverChange.class);
+            if (server.options.json) printJsonItems(changes);
+            else
+                printTable(
+                        List.of("KIND", "NAME", "ROLE", "TRANSFERRED"),
+                        changes.stream()
+                                .map(it -> List.of(it.kind(), it.name(), it.role(), it.transferred() ? "yes" : "no"))
+                                .toList());
             return ExitCode.OK.code();
         }
     }

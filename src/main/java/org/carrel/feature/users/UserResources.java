@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -119,15 +118,6 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
                         .fails(409, "the user cannot be removed right now; the 'detail' field says why")
                         .handledBy(this::remove),
                 Route.post(
-                                USER_PATH + "/hand-over",
-                                "handOverUser",
-                                "Give a removed user's files and published apps to another user")
-                        .requires(AccessRule.ADMIN_PASSWORD)
-                        .requestBody(HandOverRequest.class)
-                        .answersNoContent("the files and apps now belong to the other user")
-                        .fails(409, "no removed user has this name, or the new owner does not exist")
-                        .handledBy(this::handOver),
-                Route.post(
                                 OPEN_INVITATIONS,
                                 "inviteMany",
                                 "Create an invitation link that lets the students in a class create their own accounts")
@@ -206,19 +196,6 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
         UserId user = apiCall.parseUser(apiCall.pathParameter("user"));
         requireSuccess(apiCall, users.service().remove(user));
         recordAudit(apiCall, EventType.USER_REMOVED, user, Set.of());
-        return Answer.empty(204);
-    }
-
-    private Answer handOver(ApiCall apiCall) throws IOException {
-        UserId removed = apiCall.parseUser(apiCall.pathParameter("user"));
-        UserId newOwner = apiCall.parseUser(
-                Objects.requireNonNullElse(apiCall.body(HandOverRequest.class).to(), ""));
-        Optional<String> refusal = users.service().handOver(removed, newOwner);
-        if (refusal.isPresent()) throw apiCall.refuse(409, refusal.get());
-        audit.note(Entry.of(EventType.USER_CHANGED, apiCall.caller().user(), "handed over")
-                .with("user", newOwner)
-                .with("from", removed)
-                .withRequest(apiCall.head()));
         return Answer.empty(204);
     }
 

@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.carrel.auth.Auth;
+import org.carrel.auth.identity.Possessions;
 import org.carrel.auth.identity.RightsByName;
 import org.carrel.auth.identity.UserAddresses;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.store.ReplicatedMap;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.api.CourseConfirmations;
@@ -87,10 +89,19 @@ public final class UsersFeature implements Feature {
             web.addTab(Tab.admin("people", 40));
             web.addPages(new InvitationPages(web.responses, auth, node.audit, invitations).routes());
             web.addRoutes(new UserResources(users, address, node.audit).routes());
+            web.addRoutes(handOvers(node, running).routes());
             RosterResources imports = new RosterResources(users, address, node.audit, node.apps.catalog(), node.time);
             web.addRoutes(imports.routes());
             node.extensions.provide(StudentAccounts.class, new StudentAccountService(imports, unused, resets));
         };
+    }
+
+    private static HandOverResources handOvers(NodeContext node, RunningNode running) {
+        return new HandOverResources(
+                node.users.administration,
+                () -> node.extensions.all(Possessions.class),
+                () -> MinimumVersion.V0_18.nodesInDoubt(running.cluster().views.current()),
+                node.audit);
     }
 
     private static AccountAddresses openAddresses(NodeContext node) throws IOException {

@@ -94,8 +94,9 @@ public final class LegacyGrants implements LegacyMetadata.Part {
         others.forEach(node -> present.addAll(seenOnOthers.getOrDefault(node.id(), Set.of())));
         for (GrantRecord record : records.all().values()) {
             Grant grant = record.grant();
-            if (present.contains(grant.id()) || !isInForce(record) || !accounts.owns(grant.user(), record.account()))
-                continue;
+            if (present.contains(grant.id())
+                    || !isInForce(record)
+                    || !accounts.isAccountOf(grant.user(), record.account())) continue;
             String value = String.join(
                     " ",
                     grant.user().value(),

@@ -147,6 +147,8 @@ class AccountIdentityTest {
         one.users.remove(ADA);
         add(one, ADA, "newcomer");
         assertThat(one.auth.identities().byCertificate(ADA, issued)).isEmpty();
+        assertThat(one.users.handOver(ADA, ADA)).isEmpty();
+        assertThat(one.auth.identities().byCertificate(ADA, issued)).isEmpty();
         assertThat(one.auth.identities().byCertificate(ADA, clock.instant())).isPresent();
     }
 
@@ -162,11 +164,12 @@ class AccountIdentityTest {
 
         for (AuthNode node : healedAndRestarted()) {
             assertThat(node.registry.owns(BEN, leaver)).isTrue();
+            assertThat(node.registry.nameOf(leaver)).isEmpty();
             assertThat(node.identify(token)).isEmpty();
         }
         one.users.remove(BEN);
         add(one, BEN, "next");
-        assertThat(one.registry.nameOf(leaver)).isEmpty();
+        assertThat(one.registry.ownerOf(leaver)).isEmpty();
         assertThat(one.users.handOver(BEN, BEN)).isEmpty();
         assertThat(one.registry.owns(BEN, leaver)).isTrue();
     }
@@ -193,6 +196,7 @@ class AccountIdentityTest {
         AccountId before = one.registry.idOf(ADA);
         one.users.remove(ADA);
         assertThat(one.registry.owns(ADA, before)).isTrue();
+        assertThat(one.registry.nameOf(before)).contains(ADA);
         assertThat(one.identify(one.token(ADA))).isPresent();
     }
 

@@ -113,6 +113,8 @@ class UserCommandTest {
         assertThat(run("hand-over", "ben", "ada")).isNotZero();
         assertThat(run("remove", "ben", "--yes")).isZero();
         assertThat(run("hand-over", "ben", "nobody-here")).isNotZero();
+        assertThat(run("hand-over", "ben", "nobody-here", "--dry-run")).isNotZero();
+        assertThat(run("hand-over", "ben", "ada", "--dry-run")).isZero();
         assertThat(run("hand-over", "ben", "ada")).isZero();
         assertThat(run("hand-over", "ben", "ada")).isNotZero();
     }

@@ -146,12 +146,14 @@ class OpenApiTest {
         fixture.grants.add(grant);
         fixture.registered.users.service().add(new UserId("graduate"), Optional.empty(), Set.of("stats"));
         fixture.registered.with("leaver").users.service().remove(new UserId("leaver"));
+        fixture.registered.with("former").users.service().remove(new UserId("former"));
         List<Route> routes = fixture.api.routes().stream()
                 .sorted((a, b) ->
                         Boolean.compare(a.method().equals("DELETE"), b.method().equals("DELETE")))
                 .toList();
         for (Route route : routes) {
-            if (route.id().equals("getJob"))
+            if (route.id().equals("previewHandOver")) return ApiProtocol.USERS + "/former/hand-over";
+        if (route.id().equals("getJob"))
                 job = fixture.agent.startJob("root").value();
             if (route.id().equals("startCustomRun")) fixture.schedules.finishRun();
             Optional<TestRequest> ofAssignment = fixture.assignments.sampleRequest(route);

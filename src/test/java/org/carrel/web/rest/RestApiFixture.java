@@ -113,6 +113,7 @@ import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.api.UsageSums;
+import org.carrel.feature.users.HandOverResources;
 import org.carrel.feature.users.InvitationLinkBuilder;
 import org.carrel.feature.users.RosterResources;
 import org.carrel.feature.users.UserResources;
@@ -362,6 +363,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                 .routes());
         InvitationLinkBuilder invitationAddress = new InvitationLinkBuilder(portal);
         routes.addAll(new UserResources(registered.users, invitationAddress, audited::add).routes());
+        routes.addAll(new HandOverResources(registered.users.service(), List::of, List::of, audited::add).routes());
         routes.addAll(
                 new RosterResources(registered.users, invitationAddress, audited::add, agent, ledger.time()).routes());
         routes.addAll(FakeRevisions.routes(audited::add));

@@ -41,12 +41,12 @@ record HomeInspector(AccountFiles files, Accounts accounts, HomeLocator locator,
 
     /// Returns the account that has this account's files now. It differs after a hand-over.
     Optional<AccountId> currentOwner(AccountId account) {
-        return accounts.nameOf(account).map(accounts::idOf);
+        return accounts.ownerOf(account).map(accounts::idOf);
     }
 
     HomeVersion versionOf(AccountId account) {
         return account.storageOwner()
-                .or(() -> accounts.nameOf(account))
+                .or(() -> accounts.ownerOf(account))
                 .flatMap(locator::entry)
                 .map(it -> new HomeVersion(it.version(), it.node().value()))
                 .orElse(HomeVersion.NONE);

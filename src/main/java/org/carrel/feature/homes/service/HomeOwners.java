@@ -47,6 +47,6 @@ record HomeOwners(Accounts accounts) {
     /// Returns the user who should get back a directory that Carrel has set aside, if there is such a user.
     Optional<Owner> recipientOf(StoredCopy held) {
         if (held.user().hasPersistentHome() && owns(held.user(), held.label())) return Optional.of(held.user());
-        return held.label().account().flatMap(accounts::nameOf);
+        return held.label().account().flatMap(accounts::ownerOf);
     }
 }

@@ -22,4 +22,9 @@ public record ListedAccounts(Accounts accounts) implements AccountNames {
                         .filter(name -> !accounts.isRemoved(account)
                                 && accounts.idOf(name).equals(account)));
     }
+
+    @Override
+    public Optional<UserId> ownerOf(AccountId account) {
+        return accounts.ownerOf(account).or(() -> nameOf(account));
+    }
 }

@@ -96,7 +96,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
         for (String id : known.inForce()) {
             AccountId account = new AccountId(id);
             List<UserId> accountNames = namesOf(account);
-            if (accounts.nameOf(account).isEmpty() || accountNames.stream().anyMatch(names::contains)) ids.add(id);
+            if (accounts.ownerOf(account).isEmpty() || accountNames.stream().anyMatch(names::contains)) ids.add(id);
             accountNames.forEach(added::remove);
         }
         added.forEach(name -> ids.add(accounts.idOf(name).value()));
@@ -111,7 +111,7 @@ record AppImport(LegacyApp old, AccountNames accounts) {
     }
 
     private List<UserId> namesOf(AccountId account) {
-        return Stream.concat(Stream.of(account.originalName()), accounts.nameOf(account).stream())
+        return Stream.concat(Stream.of(account.originalName()), accounts.ownerOf(account).stream())
                 .toList();
     }
 

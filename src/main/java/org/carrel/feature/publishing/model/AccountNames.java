@@ -8,7 +8,9 @@ import org.carrel.domain.user.UserId;
 public interface AccountNames {
     AccountId idOf(UserId name);
 
-    /// Returns the name of the user who now holds this account's rights. Returns empty if the account was removed
-    /// and nobody took over its rights.
+    /// Returns the name of the user who holds what was shared with this account, or empty if it was removed.
     Optional<UserId> nameOf(AccountId account);
+
+    /// Like [#nameOf], but after a hand-over returns the recipient.
+    Optional<UserId> ownerOf(AccountId account);
 }

@@ -89,17 +89,25 @@ public record AppRecord(
         return empty(guid, id, publisher, now).withNames(names, now, by).with(rights, by);
     }
 
+    public Permissions permissions(AccountNames accounts) {
+        return rights.permissions(accounts, publisher);
+    }
+
+    public boolean hasFormerOwner(AccountNames accounts) {
+        return rights.hasFormerOwner(accounts, publisher);
+    }
+
     /// Returns the app with its account IDs resolved to the current user names.
     public PublishedApp view(AccountNames accounts) {
-        Permissions permissions = rights.permissions(accounts);
+        Permissions permissions = permissions(accounts);
         Set<UserId> authors = Stream.concat(Stream.of(publisher), uploaders.stream())
-                .flatMap(account -> accounts.nameOf(account).stream())
+                .flatMap(account -> accounts.ownerOf(account).stream())
                 .filter(permissions.owners()::contains)
                 .collect(Collectors.toSet());
         return new PublishedApp(
                 guid,
                 id,
-                accounts.nameOf(publisher).orElseGet(publisher::originalName),
+                accounts.ownerOf(publisher).orElseGet(publisher::originalName),
                 created,
                 labels.names(),
                 labels.description().value(),
@@ -132,7 +140,7 @@ public record AppRecord(
     }
 
     public AppRecord withPermissions(Permissions wanted, AccountNames accounts, String by) {
-        return with(rights.set(wanted, accounts, changes.revisionOf(RIGHTS), by), by);
+        return with(rights.set(wanted, accounts, publisher, changes.revisionOf(RIGHTS), by), by);
     }
 
     private AppRecord with(AppRights next, String by) {

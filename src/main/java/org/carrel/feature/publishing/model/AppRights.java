@@ -3,6 +3,7 @@ package org.carrel.feature.publishing.model;
 import static org.carrel.domain.Require.require;
 
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.domain.replication.LegacyRevision;
@@ -20,15 +21,37 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
     public static final AppRights NONE = new AppRights(Rights.NONE, Right.NEVER_GIVEN, Rights.NONE, Rights.NONE);
 
     /// Returns the current permissions. Removed accounts are omitted, so the result may have no owner.
-    public Permissions permissions(AccountNames accounts) {
+    Permissions permissions(AccountNames accounts, AccountId publisher) {
         return new Permissions(
-                namesOf(owners, accounts), everybody.inForce(), namesOf(viewers, accounts), groups.inForce());
+                namesOf(owners, new OwnerNames(accounts, publisher)),
+                everybody.inForce(),
+                namesOf(viewers, accounts),
+                groups.inForce());
     }
 
-    public boolean hasFormerOwner(AccountNames accounts) {
-        Set<UserId> current = namesOf(owners, accounts);
+    /// Resolves the list of owners. Only the publisher's entry follows a hand-over, because the other
+    /// entries were granted by somebody else.
+    private record OwnerNames(AccountNames accounts, AccountId publisher) implements AccountNames {
+        @Override
+        public AccountId idOf(UserId name) {
+            return accounts.idOf(name);
+        }
+
+        @Override
+        public Optional<UserId> nameOf(AccountId account) {
+            return account.equals(publisher) ? accounts.ownerOf(account) : accounts.nameOf(account);
+        }
+
+        @Override
+        public Optional<UserId> ownerOf(AccountId account) {
+            return accounts.ownerOf(account);
+        }
+    }
+
+    boolean hasFormerOwner(AccountNames accounts, AccountId publisher) {
+        Set<UserId> current = permissions(accounts, publisher).owners();
         return owners.members().keySet().stream()
-                .anyMatch(id -> accounts.nameOf(new AccountId(id))
+                .anyMatch(id -> accounts.ownerOf(new AccountId(id))
                         .filter(current::contains)
                         .isEmpty());
     }
@@ -40,7 +63,7 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
     }
 
     /// @throws IllegalArgumentException if no owner would remain, a removed user is added, or a list is too long
-    AppRights set(Permissions wanted, AccountNames accounts, LegacyRevision above, String by) {
+    AppRights set(Permissions wanted, AccountNames accounts, AccountId publisher, LegacyRevision above, String by) {
         require(
                 Math.max(
                                 wanted.owners().size(),
@@ -48,10 +71,11 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
                         <= Permissions.MAX_ENTRIES,
                 "at most " + Permissions.MAX_ENTRIES
                         + " entries (owners, users and groups) can be listed; use a group to include more people");
-        Rights nextOwners = set(owners, wanted.owners(), accounts, above, by);
+        AccountNames ownerNames = new OwnerNames(accounts, publisher);
+        Rights nextOwners = set(owners, wanted.owners(), ownerNames, above, by);
         require(
-                !namesOf(nextOwners, accounts).isEmpty()
-                        || namesOf(owners, accounts).isEmpty(),
+                !namesOf(nextOwners, ownerNames).isEmpty()
+                        || namesOf(owners, ownerNames).isEmpty(),
                 Message.of("publish.needs-owner", "an app must have at least one owner"));
         return new AppRights(
                 nextOwners,
@@ -61,7 +85,7 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
     }
 
     /// Returns `rights`, changed to list the `wanted` users. A removed account keeps its entry, because an
-    /// administrator may still transfer that account's rights to another user.
+    /// administrator may still hand that account's apps over to another user.
     private static Rights set(
             Rights rights, Set<UserId> wanted, AccountNames accounts, LegacyRevision above, String by) {
         Set<String> ids = new HashSet<>(rights.inForce());

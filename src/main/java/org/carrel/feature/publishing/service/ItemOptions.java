@@ -101,7 +101,7 @@ public final class ItemOptions {
     Optional<UserId> approver(PublishedApp app, Approval.Subject subject) {
         return values(app.guid())
                 .approver(subject)
-                .flatMap(apps.accounts()::nameOf)
+                .flatMap(apps.accounts()::ownerOf)
                 .filter(app.owners()::contains);
     }
 

@@ -170,7 +170,7 @@ public final class PublishedAppStore implements AlertSource {
     }
 
     /// The records, oldest first, with unique addresses and version numbers, and without removed secrets.
-    private List<AppRecord> resolved() {
+    List<AppRecord> resolved() {
         List<AppRecord> all =
                 records.all().values().stream().sorted(AppRecord.OLDEST_FIRST).toList();
         Map<String, AppAddress> moved = AppAddress.resolveConflicts(all);
@@ -207,9 +207,7 @@ public final class PublishedAppStore implements AlertSource {
     }
 
     boolean hasFormerOwner(String guid) {
-        return records.get(guid)
-                .filter(app -> app.rights().hasFormerOwner(names))
-                .isPresent();
+        return records.get(guid).filter(app -> app.hasFormerOwner(names)).isPresent();
     }
 
     long countPublishedBy(UserId user) {

@@ -293,7 +293,7 @@ public record PublishedApps(
             throws PublishRefusal, InterruptedException {
         AccountNames accounts = store().accounts();
         PublishedApp changed = shared.change(findChangeable(actor, seen.guid()), known -> {
-            Permissions current = known.rights().permissions(accounts);
+            Permissions current = known.permissions(accounts);
             return known.withPermissions(current.changed(seen.permissions(), wanted), accounts, store().writer());
         });
         Permissions permissions = changed.permissions();

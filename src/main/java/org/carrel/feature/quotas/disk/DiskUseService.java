@@ -72,7 +72,7 @@ public final class DiskUseService {
     }
 
     Optional<Owner> ownerOf(AccountId account) {
-        return account.storageOwner().or(() -> accounts.nameOf(account));
+        return account.storageOwner().or(() -> accounts.ownerOf(account));
     }
 
     /// Reports the group folders and courses that are nearly full. They have no user who would see a warning.

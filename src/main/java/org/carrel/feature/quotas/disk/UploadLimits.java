@@ -78,7 +78,7 @@ public final class UploadLimits implements WriteLimits {
 
     @Override
     public long workspaceAllowanceBytes(AccountId account) {
-        return accounts.nameOf(account)
+        return accounts.ownerOf(account)
                 .filter(user -> use.limitOf(user).isPresent())
                 .map(workspaceAllowance::applyAsLong)
                 .orElse(0L);

@@ -176,7 +176,7 @@ public final class FileEraser implements AlertSource, StorageEraser, AutoCloseab
     /// Returns the key of a removed account's request. Returns empty if an administrator has handed the files over to
     /// another user in the meantime.
     private Optional<String> requestKey(AccountId account) {
-        if (users.nameOf(account).isPresent()) return Optional.empty();
+        if (users.ownerOf(account).isPresent()) return Optional.empty();
         return users.historyOf(account.originalName())
                 .find(account)
                 .map(user -> user.id().value())

@@ -50,7 +50,7 @@ public record TermMembers(
         HomeLocations locations = homes.locations();
         // After a hand-over, the name of a former account is that of the user who received its files.
         Set<UserId> collectors = new HashSet<>();
-        for (AccountId holder : collections.holders()) registry.nameOf(holder).ifPresent(collectors::add);
+        for (AccountId holder : collections.holders()) registry.ownerOf(holder).ifPresent(collectors::add);
         List<TermMember> members = new ArrayList<>();
         groups.forEach((user, own) -> {
             AccountId account = registry.idOf(user);

@@ -7,9 +7,11 @@ import static org.carrel.tools.simulator.state.StateInvariantViolation.requireRi
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -35,6 +37,7 @@ final class AppsSimulation implements SimulatedFeature {
     private final StateReferenceModel model;
     private final UsersSimulation users;
     private final List<String> guids = new ArrayList<>();
+    private final Map<String, Grantee> publishers = new HashMap<>();
     private final Set<Grantee> grantees = new LinkedHashSet<>();
 
     /// @param person empty if the permission was granted to a name that no account had used yet
@@ -102,6 +105,7 @@ final class AppsSimulation implements SimulatedFeature {
                 node.clock.instant(),
                 node.run));
         guids.add(guid);
+        publishers.put(guid, Grantee.of(publisher.person()));
         model.add(node, carrier(guid), guid + " title", "first title");
         setRight(node, guid, OWNER, Grantee.of(publisher.person()), true);
     }
@@ -118,7 +122,7 @@ final class AppsSimulation implements SimulatedFeature {
         Set<UserId> viewers = role.equals(VIEWER) ? toggled(now.users(), name) : now.users();
         if (owners.isEmpty()) return;
         List<Grantee> revoked = holders(node, app.guid(), role).stream()
-                .filter(it -> nameOf(node, it).equals(Optional.of(name)))
+                .filter(it -> nameOf(node, app.guid(), role, it).equals(Optional.of(name)))
                 .toList();
         permit(node, app, new Permissions(owners, now.everybody(), viewers, now.groups()));
         for (Grantee grantee : revoked) setRight(node, app.guid(), role, grantee, false);
@@ -177,7 +181,7 @@ final class AppsSimulation implements SimulatedFeature {
 
     private void checkUsers(StateSimulationNode node, String guid, String role, Set<UserId> actual) {
         Set<UserId> expected = holders(node, guid, role).stream()
-                .flatMap(grantee -> nameOf(node, grantee).stream())
+                .flatMap(grantee -> nameOf(node, guid, role, grantee).stream())
                 .collect(Collectors.toSet());
         Set<UserId> all = new HashSet<>(actual);
         all.addAll(expected);
@@ -191,10 +195,13 @@ final class AppsSimulation implements SimulatedFeature {
                 .toList();
     }
 
-    private Optional<UserId> nameOf(StateSimulationNode node, Grantee grantee) {
+    private Optional<UserId> nameOf(StateSimulationNode node, String guid, String role, Grantee grantee) {
         UserId name = grantee.firstName();
         if (grantee.person().isEmpty() && isUnused(node, name)) return Optional.of(name);
-        return grantee.person().or(() -> users.firstWith(node, name)).flatMap(person -> users.ownerOf(node, person));
+        boolean followsHandOver = role.equals(OWNER) && grantee.equals(publishers.get(guid));
+        return grantee.person()
+                .or(() -> users.firstWith(node, name))
+                .flatMap(person -> followsHandOver ? users.ownerOf(node, person) : users.nameOf(node, person));
     }
 
     private boolean isUnused(StateSimulationNode node, UserId name) {

@@ -154,7 +154,7 @@ final class UsersSimulation implements SimulatedFeature {
         for (Person person : people) {
             boolean isListed = users.stream().anyMatch(user -> user.person() == person);
             requireRight(isListed, exists(node, person), node, person + " has an account");
-            Optional<UserId> ownerName = node.registry.nameOf(person.id());
+            Optional<UserId> ownerName = node.registry.ownerOf(person.id());
             Optional<Person> owner = ownerName.flatMap(name -> named(node, name));
             require(
                     possibleOwners(node, person, new HashSet<>()).contains(owner),
@@ -212,7 +212,12 @@ final class UsersSimulation implements SimulatedFeature {
     /// Returns the name of the user who owns the person's files and apps. `check` compares this result with the
     /// model.
     Optional<UserId> ownerOf(StateSimulationNode node, Person person) {
-        return node.registry.nameOf(person.id());
+        return node.registry.ownerOf(person.id());
+    }
+
+    /// Returns the user who holds what others shared with the person. A hand-over does not transfer that.
+    Optional<UserId> nameOf(StateSimulationNode node, Person person) {
+        return exists(node, person) ? ownerOf(node, person) : Optional.empty();
     }
 
     /// Returns the person who receives the permissions that were granted to a name before any account had that
