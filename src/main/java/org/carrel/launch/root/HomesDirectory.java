@@ -48,7 +48,7 @@ import org.carrel.launch.storage.StoredCopies;
 /// returned to its owner. |
 /// | `.arriving.<user>` | A home that is being unpacked. |
 /// | `.folders/<name>` | A writable group folder. If it has a label, it is a home; see `FolderStorage`. |
-/// | `.labels` | See `HomeLabels` and `HomesStorage`. |
+/// | `.labels` | See `HomeLabels`, `UidLabels` and `HomesStorage`. |
 public final class HomesDirectory implements StoredCopies {
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
@@ -382,7 +382,7 @@ public final class HomesDirectory implements StoredCopies {
     }
 
     /// Takes a former home or replica away from its user's uid, so that only this process can access the directory.
-    /// A later user with the same name would get the same uid, and must not see the files.
+    /// The uid can stay in use, and its user must no longer see the files.
     private void seal(Path directory) throws IOException {
         if (!separateUids || !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
         self.chown(directory);
@@ -416,6 +416,10 @@ public final class HomesDirectory implements StoredCopies {
         FileOwner before = owners.of(held.user());
         FileOwner after = owners.of(user);
         if (!before.equals(after)) HomeOwnershipTransfer.changeOwner(directory, before, after);
+        // The uid of the files is retired if the name has passed to another account.
+        for (int uid : UidLabels.uidsOf(labels, held.user()))
+            if (uid != before.uid() && uid != after.uid())
+                HomeOwnershipTransfer.changeOwner(directory, new FileOwner(uid, uid), after);
         after.chown(directory);
         return new Unsealed() {
             @Override

@@ -40,6 +40,7 @@ record LocalHomeFiles(
         boolean separateUids,
         Owners owners,
         HomePaths homePaths,
+        Optional<UidLabels> uidLabels,
         UserFileDeleter removal)
         implements HomeFiles {
     private static final Logger log = LoggerFactory.getLogger(LocalHomeFiles.class);
@@ -88,10 +89,13 @@ record LocalHomeFiles(
         HomeLabel replica = directory.labels().read(HomesDirectory.replicaName(request.user()));
         boolean isOthersHome =
                 home.isOfOtherAccountThan(request.account()) && !directory.isOfSystemAccount(pathOf(request.user()));
-        if (isOthersHome || replica.isOfOtherAccountThan(request.account()))
-            throw new IOException("this node still has the files of another account that was also named "
-                    + request.user() + ". Carrel must move them away first; try again in a minute");
+        if (isOthersHome || replica.isOfOtherAccountThan(request.account())) throw otherAccountsFiles(request.user());
         return home;
+    }
+
+    static IOException otherAccountsFiles(Owner user) {
+        return new IOException("this node still has the files of another account that was also named " + user
+                + ". Carrel must move them away first; try again in a minute");
     }
 
     /// Works like `home`, but changes nothing, and returns empty if the home does not exist.
@@ -221,15 +225,18 @@ record LocalHomeFiles(
 
     @Override
     public void unpack(Owner user, InputStream archive) throws IOException, InterruptedException {
-        FileOwner owner = owners.of(user);
         Path arriving = homes.resolve(".arriving." + user);
-        discard(arriving, owner);
+        discard(arriving, owners.of(user));
+        PushbackInputStream from = new PushbackInputStream(archive, LabelHeader.BLOCK);
+        HomeLabel label = LabelHeader.read(from);
+        // A backup may replace the home of another account.
+        if (uidLabels.isPresent() && !uidLabels.get().hasOtherAccountsFiles(user, label.account()))
+            uidLabels.get().claim(user, label.account());
+        FileOwner owner = owners.of(user);
         Files.createDirectory(arriving);
         owner.chown(arriving);
         SessionDirectory.chmod(arriving, SessionDirectory.MODE_SESSION_ONLY);
         try {
-            PushbackInputStream from = new PushbackInputStream(archive, LabelHeader.BLOCK);
-            HomeLabel label = LabelHeader.read(from);
             byte[] first = from.readNBytes(1);
             // An empty archive means that the user had no home.
             if (first.length > 0)

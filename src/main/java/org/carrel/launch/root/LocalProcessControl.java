@@ -228,8 +228,9 @@ public final class LocalProcessControl implements ProcessControl {
             throws LaunchException, InterruptedException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
         try {
-            Account account = userFiles.account(request.user());
+            // Preparing the home may give the user a new uid.
             Path home = userFiles.home(request, sessionDirectory);
+            Account account = userFiles.account(request.user());
             sessionDirectory.initialize(
                     account.owner(), gateway, apart, PasswdFiles.withUserEntries(files, account.withHome(home)));
             boolean isPersonalAccount = apart && !Uids.isInCarrelRange(account.uid());

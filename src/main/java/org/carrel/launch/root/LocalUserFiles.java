@@ -63,6 +63,7 @@ public final class LocalUserFiles implements UserFiles {
     private final Optional<StorageTrialWatch> trial;
     private final Optional<WrongOwners> wrongOwners;
     private final HomesDirectory directory;
+    private final Optional<UidLabels> uidLabels;
     private final GroupDirectories groupDirectories;
     private final LocalHomeFiles homes;
     private final RsyncReplicas replicas;
@@ -93,10 +94,11 @@ public final class LocalUserFiles implements UserFiles {
         this.wrongOwners = uids.map(assigned -> new WrongOwners(directories, assigned));
         this.directory =
                 new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner, this::homePath, timeouts);
+        this.uidLabels = uids.map(assigned -> new UidLabels(assigned, directory, this::owner));
         this.groupDirectories =
                 new GroupDirectories(directories, directory, carrelUid, GroupDirectories::isSystemGroup);
         this.homes = new LocalHomeFiles(
-                directories.homes(), directory, uids.isPresent(), this::owner, this::homePath, removal);
+                directories.homes(), directory, uids.isPresent(), this::owner, this::homePath, uidLabels, removal);
         this.replicas = new RsyncReplicas(directory, this::owner);
     }
 
@@ -197,8 +199,15 @@ public final class LocalUserFiles implements UserFiles {
                                 directory.hasMembers(user) ? directory.folders().homeOf(user) : home));
     }
 
-    private Path home(HomeRequest request) throws IOException {
+    /// Opens the storage, and makes sure that the user's uid has served no other account.
+    private boolean claimUid(Owner user, Optional<AccountId> account) throws IOException {
         open();
+        if (uidLabels.isPresent()) uidLabels.get().claim(user, account);
+        return true;
+    }
+
+    private Path home(HomeRequest request) throws IOException {
+        claimUid(request.user(), request.account());
         Path home = homes.home(request);
         // The first home gives the storage its identity. A session that needs no home does not wait for that.
         if (request.keepsFiles()) openAndRemember();
@@ -212,6 +221,12 @@ public final class LocalUserFiles implements UserFiles {
         } catch (IOException e) {
             throw new LaunchException("could not determine a uid for " + job.user() + ": " + WriteFault.describe(e), e);
         }
+        // A session may start without its home, but must not enter a group folder with another account's uid.
+        if (!job.folders().isEmpty())
+            accessForLaunch(
+                    homePathForLaunch(job.user()),
+                    HOME_TIMEOUT,
+                    () -> claimUid(job.user(), job.home().account()));
         if (!job.directory().isEmpty()) {
             Path directory = Path.of(job.directory());
             accessForLaunch(directory, HOME_TIMEOUT, () -> Files.exists(directory));
@@ -453,7 +468,7 @@ public final class LocalUserFiles implements UserFiles {
         if (uids.isEmpty()) throw new IOException("group folders need a Carrel that was started as root");
         // This fails while the uid still belongs to an earlier account with the same name.
         timed(homes.pathOf(job.user()), () -> {
-            open();
+            claimUid(job.user(), Optional.of(job.account()));
             return homes.existingHome(new HomeRequest(job.user(), Optional.of(job.account()), true));
         });
         Path prepared = groupDirectories.prepare(folder);
@@ -498,6 +513,7 @@ public final class LocalUserFiles implements UserFiles {
     public void receive(Owner user, HomeLabel label, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         requireResponsive(user);
+        timed(homes.pathOf(user), () -> claimUid(user, label.account()));
         replicas.receive(user, label, bytesPerSecond, from, to);
     }
 
@@ -554,6 +570,7 @@ public final class LocalUserFiles implements UserFiles {
     @Override
     public boolean hold(StoredCopy copy, boolean isAccountGone) throws IOException {
         requireResponsive(copy.user());
+        if (isAccountGone && uidLabels.isPresent()) uidLabels.get().remember(copy);
         return directory.hold(copy, isAccountGone);
     }
 
@@ -561,6 +578,7 @@ public final class LocalUserFiles implements UserFiles {
     public Optional<String> returnToUser(StoredCopy held, Owner user, AccountId account, String folder)
             throws IOException, InterruptedException {
         requireResponsive(user);
+        timed(homes.pathOf(user), () -> claimUid(user, Optional.of(account)));
         return directory.returnToUser(held, user, account, folder);
     }
 }

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Assigns each user a permanent uid without creating a system account. The assignments are stored in a file with lines
-/// of the form `user uid`.
+/// of the form `user uid`. `UidLabels` retires a uid when its name passes to another account.
 ///
 /// Only the privileged starter writes the file. Several Carrel instances on one machine may share the file, so each
 /// write takes a lock.
@@ -294,7 +294,12 @@ public final class Uids {
     synchronized void retire(Owner user) throws IOException {
         Integer uid = uids.get(user);
         if (uid == null) return;
-        Files.writeString(retiredFile(file), uid + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(
+                retiredFile(file),
+                uid + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND,
+                StandardOpenOption.SYNC);
         remove(user);
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import org.carrel.base.BytePipe;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.GroupFolder;
@@ -442,6 +443,46 @@ class HomesStorageTest {
         SharedHomesCopy copy = new SharedHomesCopy(local, shared.homes());
         copy.check();
         copy.run();
+    }
+
+    @ParameterizedTest(name = "removed before the upgrade: {0}")
+    @ValueSource(booleans = {false, true})
+    void a_namesake_gets_a_new_uid_and_can_still_receive_the_former_files(boolean isUpgrade) throws Exception {
+        LocalUserFiles files = start(local);
+        int former = save(files, requestOfAda(0));
+        files.hold(files.find(ADA, StoredCopy.Kind.HOME), true);
+        StoredCopy held = files.all().getFirst();
+        if (isUpgrade) shell("rm state/homes/.labels/.uid.*");
+
+        files = start(local);
+        files.awaitHome(requestOfAda(1));
+        int namesake = files.owner(ADA).uid();
+        assertThat(namesake).isNotEqualTo(former);
+        assertThat(save(files, local, BEN)).isNotEqualTo(former);
+
+        files.returnToUser(held, ADA, AccountId.derived(ADA, 1), "former");
+        assertThat(Files.getAttribute(local.homes().resolve("ada/former/notes"), "unix:uid"))
+                .isEqualTo(namesake);
+    }
+
+    @Test
+    void a_user_whose_home_is_relabeled_keeps_the_uid() throws Exception {
+        LocalUserFiles files = start(local);
+        int before = save(files, requestOfAda(0));
+        StoredCopy home = files.find(ADA, StoredCopy.Kind.HOME);
+        files.relabel(home, home.label().with(AccountId.derived(ADA, 1)));
+        assertThat(save(files, requestOfAda(1))).isEqualTo(before);
+    }
+
+    private static HomeRequest requestOfAda(int generation) {
+        return new HomeRequest(ADA, Optional.of(AccountId.derived(ADA, generation)), true);
+    }
+
+    private int save(LocalUserFiles files, HomeRequest request) throws Exception {
+        files.awaitHome(request);
+        FileOwner owner = files.owner(request.user());
+        owner.chown(Files.writeString(local.homes().resolve(request.user() + "/notes"), "private"));
+        return owner.uid();
     }
 
     private static void assertRefused(LocalUserFiles files) throws IOException {
