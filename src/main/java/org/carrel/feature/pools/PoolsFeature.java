@@ -13,6 +13,7 @@ import org.carrel.base.simulation.SimulationFinding;
 import org.carrel.base.simulation.SimulationProvider;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
+import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
@@ -25,6 +26,7 @@ import org.carrel.feature.pools.cli.PoolCommand;
 import org.carrel.feature.pools.cli.PoolsCommand;
 import org.carrel.feature.pools.engine.MachineEngines;
 import org.carrel.feature.pools.legacy.LegacyPoolOverrides;
+import org.carrel.feature.pools.service.AccountPools;
 import org.carrel.feature.pools.service.ClusterPools;
 import org.carrel.feature.pools.service.OrderKey;
 import org.carrel.feature.pools.service.PoolCalls;
@@ -85,11 +87,12 @@ public final class PoolsFeature implements Feature, SimulationProvider {
     @Override
     public Startup open(NodeContext node) throws IOException {
         PoolOverrides overrides = new PoolOverrides(node.store.map(PoolOverrides.TYPE));
+        ReplicatedMap<Boolean> cleared = node.store.map(AccountPools.TYPE);
         if (!node.settings.of(PoolSettings.SECTION).isEmpty())
             node.extensions.provide(RightsByName.class, new MachineRights());
         return running -> {
             manageOwnPools(node, running, overrides);
-            serveUsers(node, running);
+            serveUsers(node, running, cleared);
         };
     }
 
@@ -118,21 +121,24 @@ public final class PoolsFeature implements Feature, SimulationProvider {
         node.extensions.provide(AlertSource.class, () -> alerts);
     }
 
-    private static void serveUsers(NodeContext node, RunningNode running) throws IOException {
+    private static void serveUsers(NodeContext node, RunningNode running, ReplicatedMap<Boolean> cleared)
+            throws IOException {
         ClusterServices cluster = running.cluster();
         ClusterPools pools = new ClusterPools(cluster.views, cluster.nodes);
+        Pools ofUsers = new AccountPools(pools, node.users.registry, cleared);
         PoolMachineAdmission gate = node.closer.add(PoolMachineAdmission.open(
                 cluster.admission,
-                pools,
+                ofUsers,
                 node.apps.kinds.rules(RStudioDriver.ID).withoutSignOn()));
         restrictToAudiences(gate, node);
         node.extensions.provide(Admission.class, gate);
         node.extensions.provide(Machines.class, gate);
         WebServices web = running.web();
-        node.extensions.provide(MachineAppStarter.class, new MachinePages(web.responses, web.links, pools, node.audit));
+        node.extensions.provide(
+                MachineAppStarter.class, new MachinePages(web.responses, web.links, ofUsers, node.audit));
         web.addPages(pages(web.responses));
         web.addTab(Tab.admin("pools", 30).onlyFor(_ -> pools.hasPools()));
-        web.addRoutes(new MachineResources(pools, node.apps.catalog(), node.audit, web.eventStreams).routes());
+        web.addRoutes(new MachineResources(ofUsers, node.apps.catalog(), node.audit, web.eventStreams).routes());
         web.addRoutes(new PoolResources(pools, node.audit).routes());
         web.addCompatibilityApi(ArenaPoolApi.PATH::equals, _ -> new ArenaPoolApi(pools, node.audit));
     }
