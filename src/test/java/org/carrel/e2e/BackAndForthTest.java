@@ -33,7 +33,7 @@ class BackAndForthTest {
     private static final List<String> OLDER = List.of(System.getProperty("carrel.from") + "/carrel");
     /// Matches the files that a running node writes continuously. A failed start may also write to them.
     private static final String VOLATILE =
-            "(agent|audit|home/pending-snapshots|ledger|load|session-logs)/.*|store/last-seen\\.jsonl";
+            "(agent|audit|home/pending-snapshots|home/unflushed|ledger|load|session-logs)/.*|store/last-seen\\.jsonl";
 
     private final List<JsonNode> sessions = new ArrayList<>();
     /// The tokens of the users who have not been removed, by user name.

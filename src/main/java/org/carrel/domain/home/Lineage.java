@@ -61,6 +61,13 @@ public record Lineage(String home, List<Run> runs) {
         return writtenBy(writer + ".u", generation());
     }
 
+    /// Returns a lineage that diverges from this one and from all later ones. A replica with those is then
+    /// returned to the user instead of being overwritten.
+    public Lineage branch(String writer) {
+        if (runs.isEmpty()) return next(writer);
+        return writtenBy(runs.getLast().writer(), generation() - 1).writtenBy(writer, generation() + 1);
+    }
+
     private Lineage writtenBy(String writer, long generation) {
         List<Run> next = new ArrayList<>(runs);
         if (wasLastWrittenBy(writer)) next.removeLast();

@@ -58,6 +58,7 @@ import org.carrel.feature.homes.service.OtherNodesHomeProblems;
 import org.carrel.feature.homes.service.ReplicaCalls;
 import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.homes.service.Replicator;
+import org.carrel.feature.homes.service.UnflushedHomes;
 import org.carrel.feature.homes.web.HomeResources;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.storage.ReplicaFiles;
@@ -208,8 +209,10 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         DiskReserve reserve = DiskReserve.of(node.apps.processLauncher.homesDirectory(), limits.freePercent());
         LocalReplicaService replicas = closer.add(new LocalReplicaService(
                 homes, id, copies, files, directory, limits, reserve, cluster.views, node.time, additions(node)));
-        Replicator replicator = closer.add(
-                new Replicator(homes, replicas, copies, files, id, limits, cluster.views, cluster.nodes, node.time));
+        UnflushedHomes unflushed =
+                new UnflushedHomes(directory.resolve("unflushed"), node.apps.processLauncher.bootStamp());
+        Replicator replicator = closer.add(new Replicator(
+                homes, replicas, copies, files, unflushed, id, limits, cluster.views, cluster.nodes, node.time));
         HomeReconciler caretaker =
                 openCaretaker(node, closer, cluster.views, Optional.of(homes), Optional.of(replicator));
         node.extensions.provide(AlertSource.class, replicator);

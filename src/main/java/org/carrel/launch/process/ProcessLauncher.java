@@ -203,6 +203,12 @@ public final class ProcessLauncher
         };
     }
 
+    /// Returns a value that changes whenever the machine starts. A container has its host's boot ID, so the
+    /// value includes the start time of process 1.
+    public String bootStamp() {
+        return boot + "." + Proc.stat(1).map(init -> init.start()).orElse(0L);
+    }
+
     public HomeFiles homes() {
         return processControl.userFiles();
     }

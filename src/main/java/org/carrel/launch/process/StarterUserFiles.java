@@ -123,6 +123,11 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
+    public void flush(Owner user) throws IOException {
+        starter.run(new Request.FlushHome(user));
+    }
+
+    @Override
     public void prune(Owner user, boolean isObsolete, Instant now) throws IOException {
         starter.run(new Request.PruneReplica(user, isObsolete, now));
     }

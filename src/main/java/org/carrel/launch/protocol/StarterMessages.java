@@ -117,6 +117,8 @@ public final class StarterMessages {
 
         record RestoreReplica(Owner user) implements Request {}
 
+        record FlushHome(Owner user) implements Request {}
+
         record PruneReplica(Owner user, boolean isObsolete, Instant now) implements Request {}
 
         /// The response is `FoundCopies`.

@@ -112,7 +112,8 @@ public final class StarterWire {
         MEASURE_FOLDER,
         FIND_CAP,
         PREPARE_CAP,
-        CHANGE_CGROUP
+        CHANGE_CGROUP,
+        FLUSH_HOME
     }
 
     private enum ResponseType {
@@ -239,6 +240,7 @@ public final class StarterWire {
                     write(out, folder);
                     out.writeLong(bytesPerSecond);
                 }
+                case Request.FlushHome(var user) -> write(writeEnum(out, RequestType.FLUSH_HOME), user.value());
                 case Request.RestoreReplica(var user) ->
                     write(writeEnum(out, RequestType.RESTORE_REPLICA), user.value());
                 case Request.PruneReplica(var user, var isObsolete, var now) -> {
@@ -346,6 +348,7 @@ public final class StarterWire {
                         Instant.ofEpochMilli(in.getLong()),
                         readBoolean(in) ? Optional.of(groupFolder(in)) : Optional.empty()));
             case RECEIVE_BESIDE -> new Request.ReceiveBeside(Owner.parse(text(in)), text(in), in.getLong());
+            case FLUSH_HOME -> new Request.FlushHome(Owner.parse(text(in)));
             case RESTORE_REPLICA -> new Request.RestoreReplica(Owner.parse(text(in)));
             case PRUNE_REPLICA ->
                 new Request.PruneReplica(Owner.parse(text(in)), readBoolean(in), Instant.ofEpochMilli(in.getLong()));

@@ -532,6 +532,12 @@ public final class LocalUserFiles implements UserFiles {
     }
 
     @Override
+    public void flush(Owner user) throws IOException {
+        requireResponsive(user);
+        replicas.flush(user);
+    }
+
+    @Override
     public void prune(Owner user, boolean isObsolete, Instant now) throws IOException, InterruptedException {
         requireResponsive(user);
         replicas.prune(user, isObsolete, now);

@@ -122,6 +122,11 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         }
     }
 
+    @Override
+    public void flush(Owner user) throws IOException {
+        Durable.flushTrees(List.of(existingHome(user)));
+    }
+
     private Path existingHome(Owner user) throws IOException {
         if (!homes.find(user, Kind.HOME).exists())
             throw new IOException("the home directory of " + user + " does not exist on this node");

@@ -25,6 +25,9 @@ public interface ReplicaFiles {
     /// @throws IOException if `copy` does not exist
     void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to) throws IOException, InterruptedException;
 
+    /// Writes the user's home directory to disk, so that its current content survives a power cut.
+    void flush(Owner user) throws IOException;
+
     /// Receives a home directory from another node, and atomically replaces this node's replica. The previous
     /// replica becomes a snapshot. A failed transfer leaves the replica unchanged and leaves no files behind.
     ///

@@ -88,6 +88,7 @@ class StarterWireTest {
             new Request.ReceiveReplica(ADA, LABEL, 1L << 40),
             new Request.ReceiveBeside(ADA, "from n3, 2026-12-23", 1L << 40),
             new Request.RestoreReplica(ADA),
+            new Request.FlushHome(ADA),
             new Request.PruneReplica(ADA, true, Instant.ofEpochMilli(1234)),
             new Request.Copies(),
             new Request.FindCopy(ADA, StoredCopy.Kind.REPLICA),

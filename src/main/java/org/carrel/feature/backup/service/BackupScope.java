@@ -34,6 +34,7 @@ public final class BackupScope {
                     "agent/folder-grants",
                     "agent/runs",
                     "agent/outbox",
+                    "home/unflushed",
                     // These are half-written files.
                     "*/.*.new",
                     "publishing/**.new",

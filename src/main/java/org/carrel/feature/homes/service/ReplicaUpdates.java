@@ -30,6 +30,7 @@ import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeProblems.Problem;
 import org.carrel.feature.homes.service.ReplicaService.Replica;
+import org.carrel.feature.homes.service.UnflushedHomes.Mark;
 import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,7 @@ final class ReplicaUpdates implements AutoCloseable {
 
     private final LocalHomes homes;
     private final StoredCopies copies;
+    private final UnflushedHomes unflushed;
     private final ReplicaSender sender;
     private final ReplicaSurvey survey;
     private final Duration every;
@@ -102,6 +104,7 @@ final class ReplicaUpdates implements AutoCloseable {
     ReplicaUpdates(
             LocalHomes homes,
             StoredCopies copies,
+            UnflushedHomes unflushed,
             ReplicaSender sender,
             ReplicaSurvey survey,
             Duration every,
@@ -109,6 +112,7 @@ final class ReplicaUpdates implements AutoCloseable {
             InstantSource time) {
         this.homes = homes;
         this.copies = copies;
+        this.unflushed = unflushed;
         this.sender = sender;
         this.survey = survey;
         this.every = every;
@@ -130,14 +134,61 @@ final class ReplicaUpdates implements AutoCloseable {
         justSent.clear();
         failures.retain(homes.registry()::isHere);
         badReplicas.retain(homes.registry()::isHere);
+        unflushed.retain(homes.registry()::isHere);
         lastComplete.keySet().removeIf(user -> !homes.registry().isHere(user));
         unprotectedSince.keySet().removeIf(user -> !homes.registry().isHere(user));
+    }
+
+    /// Corrects the label of a home that may have lost changes in a power cut, so that it does not replace
+    /// its replica. Call this method before `HomeCheck` sees the home.
+    /// @return the home with its current label
+    StoredCopy resolveDoubt(StoredCopy home, Entry location, Instant now) {
+        Owner user = home.user();
+        Optional<Mark> mark = unflushed.inDoubt(user);
+        if (mark.isEmpty()) return home;
+        if (home.label().lineage().filter(mark.get()::describes).isEmpty()) {
+            unflushed.remove(user);
+            return home;
+        }
+        if (shouldWaitForReplica(user, now)) return home;
+        HomeLabel corrected = home.label().with(lineageAfterPowerCut(user, mark.get(), writer(location)));
+        try {
+            if (!copies.relabel(home, corrected)) return home;
+        } catch (IOException failed) {
+            failures.put(user, failure(String.valueOf(failed.getMessage())));
+            return home;
+        }
+        unflushed.remove(user);
+        log.warn("a home directory may have lost changes when the machine stopped user={}", user);
+        return home.with(corrected);
+    }
+
+    /// The replica's node may have lost power too, and may still be starting.
+    private boolean shouldWaitForReplica(Owner user, Instant now) {
+        if (survey.allResponded() || !survey.replicasOf(user).isEmpty() || changed.contains(user)) return false;
+        return now.isBefore(unprotectedSince.computeIfAbsent(user, _ -> now).plus(UNPROTECTED_TIME));
+    }
+
+    /// If the replica has a generation that the home never flushed, the home gives up that generation, and the
+    /// replica becomes the home. Otherwise the two diverge. Either way, the user keeps both versions.
+    private Lineage lineageAfterPowerCut(Owner user, Mark mark, String writer) {
+        boolean isReplicaAhead = !mark.latest().equals(mark.flushed())
+                && survey.replicasOf(user).values().stream()
+                        .anyMatch(replica -> replica.label().lineage().equals(Optional.of(mark.latest())));
+        return isReplicaAhead && !homes.isPinned(user)
+                ? mark.flushed()
+                : mark.flushed().branch(writer);
+    }
+
+    private String writer(Entry location) {
+        return run + "." + location.version();
     }
 
     /// @param home a home that `HomeCheck` has found to be good
     void update(StoredCopy home, Entry location, boolean mayCreateReplica, Instant now) throws IOException {
         Owner user = home.user();
         if (queue.isUnderWay(user) || justSent.contains(user)) return;
+        if (unflushed.inDoubt(user).isPresent()) return;
         Map<NodeName, Replica> replicas = survey.replicasOf(user);
         Optional<NodeName> diverged = replicas.entrySet().stream()
                 .filter(each -> each.getValue().label().divergesFrom(home.label()))
@@ -156,7 +207,7 @@ final class ReplicaUpdates implements AutoCloseable {
         // Prefer the node with a diverged replica. When that node receives the offer, it sets the old replica aside for
         // the user.
         Optional<NodeName> holder = diverged.or(() -> survey.chooseHolder(user));
-        String writer = run + "." + location.version();
+        String writer = writer(location);
         if (holder.isPresent()) queue.add(user, () -> send(home, writer, holder.get()));
         else {
             survey.noSpaceReason().ifPresent(reason -> failures.put(user, failure(reason)));
@@ -187,9 +238,10 @@ final class ReplicaUpdates implements AutoCloseable {
     }
 
     private Optional<StoredCopy> writeNextGeneration(StoredCopy home, String writer) throws IOException {
-        Lineage lineage = home.label().lineage().orElseGet(() -> Lineage.start(UUID.randomUUID()));
-        if (unrecorded.contains(home.user())) lineage = lineage.unrecorded(writer);
-        HomeLabel next = home.label().with(lineage.next(writer));
+        Lineage current = home.label().lineage().orElseGet(() -> Lineage.start(UUID.randomUUID()));
+        Lineage lineage = (unrecorded.contains(home.user()) ? current.unrecorded(writer) : current).next(writer);
+        unflushed.recordAdvance(home.user(), current, lineage);
+        HomeLabel next = home.label().with(lineage);
         if (next.account().isEmpty())
             next = next.with(homes.registry().owners().current(home.user()).orElseThrow());
         if (!copies.relabel(home, next)) return Optional.empty();
@@ -208,6 +260,9 @@ final class ReplicaUpdates implements AutoCloseable {
             lastAttempt.put(user, time.instant());
             changed.remove(user);
             sender.send(advanced.get(), nodes.at(to).api(ReplicaService.class));
+            // rsync reads from the page cache, so only a flush after the transfer covers everything that was sent.
+            sender.files().flush(user);
+            unflushed.remove(user);
             failures.remove(user);
         } catch (IOException | RuntimeException failed) {
             changed.add(user);

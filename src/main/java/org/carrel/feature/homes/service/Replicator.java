@@ -84,6 +84,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
             LocalReplicaService localReplicas,
             StoredCopies copies,
             ReplicaFiles files,
+            UnflushedHomes unflushed,
             NodeId me,
             ReplicaLimits limits,
             Views views,
@@ -98,7 +99,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
         this.sender = new ReplicaSender(files, me);
         this.survey = new ReplicaSurvey(homes.me(), nodes);
         this.recovery = new HomeRecovery(homes, localReplicas, survey, me, views, nodes);
-        this.updates = new ReplicaUpdates(homes, copies, sender, survey, limits.interval(), nodes, time);
+        this.updates = new ReplicaUpdates(homes, copies, unflushed, sender, survey, limits.interval(), nodes, time);
         this.rounds = Loop.every("replicas", interval(limits), this::runRound).onPlatformThread();
         homes.gate().checkWith(new Checker());
     }
@@ -170,8 +171,9 @@ public final class Replicator implements AlertSource, AutoCloseable {
         boolean shouldDeferNewReplicas = shouldDeferNewReplicas(view, now);
         for (Map.Entry<Owner, Entry> each : here.entrySet()) {
             Owner user = each.getKey();
-            StoredCopy home =
+            StoredCopy found =
                     onDisk.getOrDefault(user, new StoredCopy(user, Kind.HOME, Content.MISSING, HomeLabel.NONE));
+            StoredCopy home = updates.resolveDoubt(found, each.getValue(), now);
             if (!homes.registry().owners().owns(user, home.label())) {
                 // The launcher gives no session this directory, and the `HomeReconciler` is about to set it aside.
                 homes.gate().record(user, each.getValue(), Optional.empty());

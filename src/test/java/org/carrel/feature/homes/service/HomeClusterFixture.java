@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.cluster.Node;
@@ -62,6 +63,7 @@ final class HomeClusterFixture implements AutoCloseable {
     final FakeUsers users = new FakeUsers();
     private final Path root;
     private final Map<NodeName, Machine> machines = new LinkedHashMap<>();
+    private final Map<NodeName, Integer> boots = new HashMap<>();
     private int disks;
 
     HomeClusterFixture(Path root) throws IOException {
@@ -92,6 +94,8 @@ final class HomeClusterFixture implements AutoCloseable {
         boolean isCutOff;
         /// If true, the replicator cannot write labels.
         volatile boolean isDiskFull;
+        /// If true, a transfer stops just before the home is flushed.
+        volatile boolean skipsFlush;
         DiskReserve.Usage freeSpace = () -> 50;
         private Map<SessionId, Session> sessions = Map.of();
 
@@ -119,8 +123,17 @@ final class HomeClusterFixture implements AutoCloseable {
                     board,
                     clock,
                     HomeAdditions.UNWATCHED);
-            replicator =
-                    new Replicator(homes, replicas, copiesOnFillableDisk(), files, id, LIMITS, board, this::at, clock);
+            replicator = new Replicator(
+                    homes,
+                    replicas,
+                    failing(StoredCopies.class, launcher.copies(), "relabel", () -> isDiskFull),
+                    failing(ReplicaFiles.class, files, "flush", () -> skipsFlush),
+                    new UnflushedHomes(disk.resolve("home/unflushed"), "boot" + boots.getOrDefault(name, 0)),
+                    id,
+                    LIMITS,
+                    board,
+                    this::at,
+                    clock);
             caretaker = new HomeReconciler(
                     new HomeReconciler.Parts(
                             name,
@@ -137,17 +150,18 @@ final class HomeClusterFixture implements AutoCloseable {
             machines.put(name, this);
         }
 
-        private StoredCopies copiesOnFillableDisk() {
-            return (StoredCopies) Proxy.newProxyInstance(
-                    getClass().getClassLoader(), new Class<?>[] {StoredCopies.class}, (_, method, arguments) -> {
-                        if (isDiskFull && method.getName().equals("relabel"))
+        /// Wraps the target so that one of its methods fails while the condition is true.
+        private <T> T failing(Class<T> type, T target, String methodName, BooleanSupplier isFailing) {
+            return type.cast(Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+                        if (isFailing.getAsBoolean() && method.getName().equals(methodName))
                             throw new IOException("No space left on device");
                         try {
-                            return method.invoke(launcher.copies(), arguments);
+                            return method.invoke(target, arguments);
                         } catch (InvocationTargetException failed) {
                             throw failed.getCause();
                         }
-                    });
+                    }));
         }
 
         Node at(NodeName other) throws IOException {
@@ -275,6 +289,16 @@ final class HomeClusterFixture implements AutoCloseable {
 
         Machine restart() throws Exception {
             close();
+            return new Machine(name, disk, storeDisk);
+        }
+
+        /// Starts the machine again, without the cleanup of a regular shutdown. No file is damaged.
+        Machine cutPower() throws Exception {
+            Path records = Files.createDirectories(disk.resolve("home/unflushed"));
+            Path saved = Files.move(records, disk.resolve("saved"));
+            close();
+            Files.move(saved, records);
+            boots.merge(name, 1, Integer::sum);
             return new Machine(name, disk, storeDisk);
         }
 

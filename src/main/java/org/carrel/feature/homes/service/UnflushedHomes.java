@@ -1,0 +1,98 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.carrel.base.file.AtomicFile;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.user.Owner;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Records which homes may have changes that are only in memory, with one file for each. A file from an earlier
+/// boot means that the machine may have lost those changes, so the home is in doubt (ADR 134).
+///
+/// Only one thread at a time may change the record of a given home.
+public final class UnflushedHomes {
+    private static final Logger log = LoggerFactory.getLogger(UnflushedHomes.class);
+
+    private final Path directory;
+    private final String boot;
+    private final Map<Owner, Mark> marks = new ConcurrentHashMap<>();
+
+    /// @param flushed the last generation that was both replicated and flushed
+    /// @param latest the last generation that a transfer may have sent
+    record Mark(String boot, Lineage flushed, Lineage latest) {
+        /// Returns false if the home has since been replaced, for example from a backup.
+        boolean describes(Lineage home) {
+            return home.equals(flushed) || home.equals(latest);
+        }
+    }
+
+    /// @param boot a line of text that changes whenever the machine starts
+    public UnflushedHomes(Path directory, String boot) {
+        this.directory = directory;
+        this.boot = boot;
+        if (Files.notExists(directory)) return;
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[!.]*")) {
+            for (Path file : files) read(file);
+        } catch (IOException failed) {
+            log.error("could not list the unflushed home directories cause={}", failed.toString());
+        }
+    }
+
+    private void read(Path file) {
+        try {
+            List<String> lines = Files.readAllLines(file);
+            if (lines.size() < 3) throw new IOException("the file is incomplete");
+            marks.put(
+                    Owner.parse(String.valueOf(file.getFileName())),
+                    new Mark(lines.get(0), Lineage.parse(lines.get(1)), Lineage.parse(lines.get(2))));
+        } catch (IOException | IllegalArgumentException failed) {
+            log.error("could not read the record of an unflushed home file={} cause={}", file, failed.toString());
+        }
+    }
+
+    /// Returns the home's record if it is from an earlier boot.
+    Optional<Mark> inDoubt(Owner user) {
+        return Optional.ofNullable(marks.get(user)).filter(mark -> !mark.boot().equals(boot));
+    }
+
+    /// Call this method before the home's label gets the generation `next`.
+    void recordAdvance(Owner user, Lineage current, Lineage next) throws IOException {
+        Lineage flushed = Optional.ofNullable(marks.get(user))
+                .filter(mark -> mark.describes(current))
+                .map(Mark::flushed)
+                .orElse(current);
+        write(user, new Mark(boot, flushed, next));
+    }
+
+    private void write(Owner user, Mark mark) throws IOException {
+        String text = String.join("\n", boot, mark.flushed().text(), mark.latest().text()) + "\n";
+        if (Files.notExists(directory)) AtomicFile.sync(Files.createDirectories(directory).resolve(".."));
+        AtomicFile.replace(directory.resolve(user.value()), text.getBytes(StandardCharsets.UTF_8));
+        marks.put(user, mark);
+    }
+
+    /// A failure is only logged. The remaining file causes at most a needless comparison.
+    void remove(Owner user) {
+        if (marks.remove(user) == null) return;
+        try {
+            Files.deleteIfExists(directory.resolve(user.value()));
+            AtomicFile.sync(directory);
+        } catch (IOException failed) {
+            log.warn("could not remove the record of an unflushed home user={} cause={}", user, failed.toString());
+        }
+    }
+
+    void retain(Predicate<Owner> isRelevant) {
+        for (Owner user : List.copyOf(marks.keySet())) if (!isRelevant.test(user)) remove(user);
+    }
+}

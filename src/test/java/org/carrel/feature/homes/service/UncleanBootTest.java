@@ -1,0 +1,84 @@
+package org.carrel.feature.homes.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.feature.homes.service.HomeClusterFixture.ADA;
+import static org.carrel.support.Needs.Thing.RSYNC;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
+import org.carrel.support.Needs;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests that a home that lost data in a power cut does not overwrite the data in its replica.
+@Needs(RSYNC)
+class UncleanBootTest {
+    private HomeClusterFixture lab;
+    private Machine n1;
+
+    @BeforeEach
+    void open(@TempDir Path root) throws Exception {
+        lab = new HomeClusterFixture(root);
+        n1 = lab.node(1);
+        n1.writeInSession("thesis", "dear");
+        lab.replicate(n1);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        lab.close();
+    }
+
+    private void replicateWithoutFlush() throws Exception {
+        n1.skipsFlush = true;
+        n1.writeInSession("result", "42");
+        lab.replicate(n1);
+    }
+
+    private void cutPowerAndEmpty(String file) throws Exception {
+        n1 = n1.cutPower();
+        Files.writeString(n1.home().resolve(file), "");
+    }
+
+    @Test
+    void a_file_that_reached_the_replica_before_the_flush_survives() throws Exception {
+        replicateWithoutFlush();
+        cutPowerAndEmpty("result");
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/result=", "result=42", "thesis=dear");
+    }
+
+    @Test
+    void both_versions_are_kept_if_the_user_continues_while_the_replica_is_unreachable() throws Exception {
+        replicateWithoutFlush();
+        Machine holder = lab.replicaNode();
+        lab.cutOff(holder);
+        cutPowerAndEmpty("result");
+        n1.writeInSession("new", "since");
+        lab.settle();
+        lab.reconnect(holder);
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/result=42", "new=since", "result=", "thesis=dear");
+    }
+
+    @Test
+    void a_restart_of_carrel_casts_no_doubt_on_a_home() throws Exception {
+        replicateWithoutFlush();
+        n1.writeInSession("result", "43");
+        n1 = n1.restart();
+        lab.settle();
+        assertThat(HomeClusterFixture.files(n1.home())).containsExactly("result=43", "thesis=dear");
+    }
+
+    @Test
+    void a_home_that_was_idle_is_not_compared() throws Exception {
+        n1 = n1.cutPower();
+        Files.writeString(n1.home().resolve("thesis"), "changed");
+        lab.settle();
+        assertThat(HomeClusterFixture.files(n1.home())).containsExactly("thesis=changed");
+    }
+}
