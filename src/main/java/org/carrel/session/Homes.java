@@ -21,6 +21,12 @@ public interface Homes {
     /// example, the directory is on another node or is being moved.
     Optional<Message> homeProblem(SessionKey key);
 
+    /// Returns whether this node's session with the key works in a directory that is no longer the home. This
+    /// happens if the user switched to the replica while this node was unreachable.
+    default boolean usesFormerHome(SessionKey key) {
+        return false;
+    }
+
     /// Runs an attempt to start a session, and prevents homes from being moved away in the meantime.
     <T> T withStartLock(SessionKey key, StartAttempt<T> attempt) throws InterruptedException;
 

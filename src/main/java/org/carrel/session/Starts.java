@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 
@@ -14,6 +15,12 @@ public interface Starts {
     ///
     /// The caller must first check that the user may start the app.
     StartResult start(SessionRequest start) throws InterruptedException;
+
+    /// Returns whether the session runs on a node that no longer stores its files. A page must then
+    /// call `start` instead of reopening the session.
+    default boolean isAwayFromHome(Session session) {
+        return false;
+    }
 
     /// Predicts the result of requesting this session now.
     /// @param app the app with the selected options applied

@@ -54,11 +54,19 @@ public sealed interface NodeAnswer {
         }
 
         public Report withExisting(Session session) {
+            return withSession(Optional.of(session));
+        }
+
+        public Report withoutExisting() {
+            return withSession(Optional.empty());
+        }
+
+        private Report withSession(Optional<Session> session) {
             return new Report(
                     load,
                     epoch,
                     draining,
-                    Optional.of(session),
+                    session,
                     laterToken,
                     contested,
                     hasRoom,

@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.session.SessionRequest;
@@ -18,6 +19,11 @@ public record CountingStarts(Starts starts, Metrics metrics) implements Starts {
         StartResult answer = starts.start(start);
         metrics.countStartResult(answer);
         return answer;
+    }
+
+    @Override
+    public boolean isAwayFromHome(Session session) {
+        return starts.isAwayFromHome(session);
     }
 
     @Override

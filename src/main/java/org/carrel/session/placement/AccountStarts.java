@@ -85,6 +85,11 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
     }
 
     @Override
+    public boolean isAwayFromHome(Session session) {
+        return starts.isAwayFromHome(session);
+    }
+
+    @Override
     public StartOutlook outlook(SessionKey key, App app) {
         return starts.outlook(key, app);
     }

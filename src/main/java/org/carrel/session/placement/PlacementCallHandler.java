@@ -73,6 +73,7 @@ public final class PlacementCallHandler {
                 Optional.ofNullable(quotaServer).map(it -> new PlacementReply.OfQuota(it.handle(quota)));
             case PlacementCall.Query look ->
                 agent.answer(look)
+                        .map(this::withoutSessionInFormerHome)
                         .map(answer -> withPastJob(answer, look.query().key()))
                         .map(answer -> withProblem(
                                 answer, homes.homeProblem(look.query().key())))
@@ -84,6 +85,16 @@ public final class PlacementCallHandler {
                         : Optional.empty();
             case PlacementCall.Withdraw withdraw -> agent.answer(withdraw).map(PlacementReply.OfAgent::new);
         };
+    }
+
+    /// A new request must open the current home, so only its ID leads to the old session. A job is always
+    /// reported, because it must not run twice.
+    private NodeAnswer withoutSessionInFormerHome(NodeAnswer answer) {
+        if (!(answer instanceof NodeAnswer.Report report)) return answer;
+        boolean isHidden = report.existingSession()
+                .filter(it -> it.state().isLive() && !it.isJob() && homes.usesFormerHome(it.key()))
+                .isPresent();
+        return isHidden ? report.withoutExisting() : report;
     }
 
     private NodeAnswer withPastJob(NodeAnswer answer, SessionKey key) {

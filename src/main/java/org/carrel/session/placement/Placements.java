@@ -29,6 +29,7 @@ import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.placement.AppReadiness;
 import org.carrel.domain.placement.Eligibility;
 import org.carrel.domain.placement.ExpectedWait;
+import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.KnownNode;
 import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementCall;
@@ -40,6 +41,7 @@ import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.placement.PlacementStrategy;
 import org.carrel.domain.placement.WarmSessionDistribution;
 import org.carrel.domain.session.PreloadedSessionKeys;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.text.Message;
@@ -319,6 +321,12 @@ public final class Placements implements Starts, AutoCloseable {
                 position,
                 session ->
                         candidates.contains(session.node()) && request.demand().fitsIn(session.demand()));
+    }
+
+    @Override
+    public boolean isAwayFromHome(Session session) {
+        return homes.of(session.key()) instanceof HomeLocation.Local local
+                && local.node().filter(home -> !home.equals(session.node())).isPresent();
     }
 
     @Override

@@ -121,7 +121,7 @@ record FramePages(
     private Answer startSession(Request request, App app, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
         SessionKey key = new SessionKey(principal.user(), app.id(), SessionKey.DEFAULT_NAME);
-        Optional<Session> live = lookup.findLiveSession(key);
+        Optional<Session> live = lookup.findLiveSession(key).filter(actions::isCurrent);
         if (live.isPresent())
             return lookup.isUnreachable(live.get().id())
                     ? buttonPage(head, app, ExpectedRefusals.navigationStatus(head, 503), "hindered")

@@ -25,6 +25,13 @@ public record SessionActions(Starts starts, Sessions sessions, Views views, Admi
         return new SharingService(sessions, audit);
     }
 
+    /// Returns whether a page may use this live session without asking the placement. An unreachable session
+    /// counts, because the page offers to replace it.
+    boolean isCurrent(Session live) {
+        return !starts.isAwayFromHome(live)
+                || views.current().unreachableSince(live).isPresent();
+    }
+
     /// If the session is about to be ready, waits briefly for it. This is typical of warm and forked sessions.
     /// Without the wait, the waiting page would appear for only an instant.
     /// @return the session's state after the wait

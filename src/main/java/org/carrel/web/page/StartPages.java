@@ -69,7 +69,7 @@ record StartPages(
                 openDocument(request, principal, target.get().key());
         if (document.isPresent()) return document.get();
         View view = lookup.views().current();
-        Optional<Session> live = lookup.findLiveSession(target.get().key());
+        Optional<Session> live = lookup.findLiveSession(target.get().key()).filter(actions::isCurrent);
         // A link from another site may open the user's session, but needs consent to open a specific location in it.
         boolean needsConsent =
                 !mayStart(request.head(), principal) || request.parameters().containsKey(DeepLink.ASK);

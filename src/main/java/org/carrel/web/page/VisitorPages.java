@@ -124,7 +124,7 @@ final class VisitorPages {
         if (visitor.isEmpty() || framed && !second) return entryPage(request, entry, framed, visitor.isEmpty());
         SessionKey key = new SessionKey(visitor.get().user(), entry.app().id(), SessionKey.DEFAULT_NAME);
         View view = lookup.views().current();
-        Optional<Session> live = view.live(key);
+        Optional<Session> live = view.live(key).filter(actions::isCurrent);
         Optional<Instant> unreachableSince = live.flatMap(view::unreachableSince);
         if (live.isPresent() && unreachableSince.isEmpty()) return redirectToSession(request, live.get());
         boolean elsewhere = request.parameters().containsKey(DeepLink.ELSEWHERE)

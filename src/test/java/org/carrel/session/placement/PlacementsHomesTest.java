@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -113,6 +114,25 @@ class PlacementsHomesTest {
             for (PlacementFixture.Node node : lab.nodes) setHomeLocation(node, lab.node(2).name, 2);
             Await.until(
                     "it begins where the files are", () -> lab.node(2).live().size() == 1);
+        }
+    }
+
+    @Test
+    void after_a_switch_to_the_replica_a_request_opens_the_current_home_and_the_old_session_lives() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(this::homes, 4, 4)) {
+            for (PlacementFixture.Node node : lab.nodes) {
+                ((LocalHomes) node.homes).followSessions(key -> Set.of(key.owner()));
+                setHomeLocation(node, lab.node(2).name, 1);
+            }
+            Session old = session(lab.node(1).placements.start(immediateRequest("ada", "t1")));
+            assertThat(lab.node(1).placements.isAwayFromHome(old)).isFalse();
+
+            for (PlacementFixture.Node node : lab.nodes) setHomeLocation(node, lab.node(1).name, 2);
+            lab.gossip();
+            assertThat(lab.node(1).placements.isAwayFromHome(old)).isTrue();
+            Session current = session(lab.node(1).placements.start(immediateRequest("ada", "t2")));
+            assertThat(current.node()).isEqualTo(lab.node(1).name);
+            assertThat(lab.node(2).live()).hasSize(1);
         }
     }
 

@@ -90,6 +90,18 @@ public final class LocalHomes implements Homes, HomeGuard {
         return homeOwner.apply(key).flatMap(this::homeProblem);
     }
 
+    @Override
+    public boolean usesFormerHome(SessionKey key) {
+        return homeOwner
+                .apply(key)
+                .filter(owner -> isElsewhere(owner) && homesAtStart.apply(key).contains(owner))
+                .isPresent();
+    }
+
+    private boolean isElsewhere(Owner owner) {
+        return registry.of(owner).filter(node -> !node.equals(me())).isPresent();
+    }
+
     private Optional<Message> homeProblem(Owner user) {
         return Optional.ofNullable(closed.get(user))
                 .or(() -> registry.of(user)
