@@ -47,6 +47,11 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
             "files.label-failed",
             "could not label or set aside the files of {users} on {node}: {cause}",
             "Carrel will retry. Check the disk that stores the home directories");
+    private static final AlertType FORMER_IN_USE = AlertType.warning(
+            "files.former-home-in-use",
+            "a session on {node} still uses a former home directory of {users}",
+            "Ask the users to save their work and stop the session on {node}. Carrel then copies the files that"
+                    + " differ into a folder in the current home directory");
 
     private static final Logger log = LoggerFactory.getLogger(HomeReconciler.class);
     /// How long to wait for other nodes to send an unknown account that a directory's label names. After this time,
@@ -60,6 +65,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
 
     private final Loop rounds;
     private final HomeProblems failures = new HomeProblems();
+    private final HomeProblems formerInUse = new HomeProblems();
     private final Map<AccountId, Instant> unknownSince = new HashMap<>();
     /// The account that owned each home directory at startup, before this node synchronized with the cluster. Only
     /// the first `runRound` uses this map.
@@ -112,6 +118,8 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
             }
         }
         failures.retain(failed::contains);
+        formerInUse.retain(user -> all.stream()
+                .anyMatch(copy -> copy.kind() == Kind.HOME && copy.user().equals(user)));
         ownersAtStart = Map.of();
         held.returnAll((hasHeldMore ? parts.copies().all() : all)
                 .stream().filter(copy -> copy.kind() == Kind.HELD).toList());
@@ -121,7 +129,12 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
     private boolean reconcile(StoredCopy copy) throws IOException {
         Owner user = copy.user();
         if (local.filter(homes -> homes.isChanging(user)).isPresent()) return false;
-        return switch (fate(copy).action()) {
+        StoredCopyDecision decision = fate(copy);
+        if (copy.kind() == Kind.HOME) {
+            if (decision.isInUse()) formerInUse.put(user, Problem.of(FORMER_IN_USE, "node", parts.me()));
+            else formerInUse.remove(user);
+        }
+        return switch (decision.action()) {
             case KEEP -> false;
             case SET_ACCOUNT -> {
                 AccountId current = owners.requireOwner(user, copy.label());
@@ -194,7 +207,9 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
 
     @Override
     public List<Alert> activeAlerts() {
-        return Stream.concat(failures.alerts().stream(), held.alerts().stream()).toList();
+        return Stream.of(failures.alerts(), formerInUse.alerts(), held.alerts())
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Override

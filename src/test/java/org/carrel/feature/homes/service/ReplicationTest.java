@@ -140,10 +140,12 @@ class ReplicationTest {
         second.replicas.restore(ADA);
         lab.reconnect(n1);
         lab.settle();
+        assertThat(n1.problems()).containsExactly("a session on n1 still uses a former home directory of ada");
         n1.writeInSession("note", "written by the old session");
         n1.endSession();
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("from n1/note=written by the old session", "note=first");
+        assertThat(n1.problems()).isEmpty();
     }
 
     @Test
