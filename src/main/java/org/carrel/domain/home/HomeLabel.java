@@ -73,6 +73,11 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
                 && other.lineage.filter(lineage.get()::divergesFrom).isPresent();
     }
 
+    /// See `Lineage.asFormerHome`.
+    public boolean isOfFormerHome() {
+        return lineage.filter(Lineage::isOfFormerHome).isPresent();
+    }
+
     /// Formats the label as one `key value` line for each field that is present.
     public String text() {
         return account.map(id -> "account " + id.value() + "\n").orElse("")

@@ -22,6 +22,7 @@ import org.carrel.domain.Require;
 public record Lineage(String home, List<Run> runs) {
     static final int MAX_RUNS = 12;
     private static final Pattern ID = Pattern.compile("[0-9a-z.]{1,40}");
+    private static final String FORMER_HOME = "former";
 
     /// @param generation the last generation that this writer made
     public record Run(String writer, long generation) {
@@ -66,6 +67,16 @@ public record Lineage(String home, List<Run> runs) {
     public Lineage branch(String writer) {
         if (runs.isEmpty()) return next(writer);
         return writtenBy(runs.getLast().writer(), generation() - 1).writtenBy(writer, generation() + 1);
+    }
+
+    /// Returns the lineage for a former home's replica. It is unrelated to the current home, which the replica
+    /// can therefore never replace.
+    public Lineage asFormerHome() {
+        return new Lineage(FORMER_HOME, runs);
+    }
+
+    public boolean isOfFormerHome() {
+        return home.equals(FORMER_HOME);
     }
 
     private Lineage writtenBy(String writer, long generation) {

@@ -157,7 +157,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
             return new Answer.Refused<>("the home directory of " + user + " is already being copied");
         boolean isStarted = false;
         try {
-            Optional<String> refusal = offer.isReturn() ? storageProblem() : prepareReplica(offer);
+            Optional<String> refusal = offer.isReturn() ? storageProblem() : prepareReplica(offer, sender.get());
             if (refusal.isPresent()) return new Answer.Refused<>(refusal.get());
             String name = UUID.randomUUID().toString();
             transfers.put(name, new IncomingReplica(user, (in, out) -> run(offer, sender.get(), in, out)));
@@ -171,6 +171,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private boolean maySend(NodeName sender, Offer offer) {
         Owner user = offer.user();
         if (!registry.owners().owns(user, offer.label())) return false;
+        if (!offer.isReturn() && offer.label().isOfFormerHome()) return registry.isHere(user);
         if (!offer.isReturn())
             return !sender.equals(homes.me()) && registry.of(user).equals(Optional.of(sender));
         // Earlier versions do not send the account of returned files, so the sender must then be a former node of this
@@ -182,7 +183,11 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
                                         one.user().equals(user) && one.home().equals(sender)));
     }
 
-    private Optional<String> prepareReplica(Offer offer) throws IOException {
+    private Optional<String> prepareReplica(Offer offer, NodeName sender) throws IOException {
+        Optional<Replica> other = stored.ofFormerHome(offer.user()).filter(it -> !it.home().equals(sender));
+        // Two former homes would otherwise displace each other at every update.
+        if (offer.label().isOfFormerHome() && other.isPresent())
+            return Optional.of("the node already stores a replica of another former home directory of this user");
         return stored.prepareToReceive(offer.user(), offer.label())
                 .or(this::storageProblem)
                 .or(() -> list.hasRoomFor(offer.user())
@@ -201,8 +206,10 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private void run(Offer offer, NodeName sender, InputStream in, OutputStream out)
             throws IOException, InterruptedException {
         try {
-            if (offer.isReturn()) divergedCopies.receive(offer, sender, in, out);
-            else receiveReplica(offer, sender, in, out);
+            if (offer.isReturn()) {
+                divergedCopies.receive(offer, sender, in, out);
+                stored.retireReturned(offer.user(), offer.label());
+            } else receiveReplica(offer, sender, in, out);
         } finally {
             stored.unlock(offer.user());
         }
@@ -236,6 +243,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         // A replica from an earlier Carrel version is first verified when it is a week old. Otherwise the upgrade would
         // verify all replicas at once.
         Optional<Instant> last = stored.of(user)
+                .or(() -> stored.ofFormerHome(user))
                 .map(replica ->
                         replica.label().transfer().map(Transfer::verified).orElse(replica.at()));
         boolean isDue = last.map(at -> !now.isBefore(at.plus(VERIFY_EVERY))).orElse(true);

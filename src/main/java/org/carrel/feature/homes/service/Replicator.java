@@ -54,6 +54,10 @@ public final class Replicator implements AlertSource, AutoCloseable {
     private static final Duration MAX_FIRST_COPY_DELAY = Duration.ofMinutes(1);
 
     private static final Duration INVENTORY_TIMEOUT = Duration.ofSeconds(1);
+    /// The replica of a former home is returned to the user if it misses this many updates, plus `REBOOT_TIME`.
+    private static final int FORMER_HOME_INTERVALS = 2;
+
+    private static final Duration REBOOT_TIME = Duration.ofMinutes(10);
 
     private final LocalHomes homes;
     private final LocalReplicaService localReplicas;
@@ -65,6 +69,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
     private final ReplicaSurvey survey;
     private final HomeRecovery recovery;
     private final ReplicaUpdates updates;
+    private final FormerHomeUpdates formerUpdates;
+    private final Duration formerHomeTimeout;
     private final Loop rounds;
     private final Set<Contact> asked = ConcurrentHashMap.newKeySet();
     /// The beginning of the current period in which some session has always been starting. Empty if no session is
@@ -100,6 +106,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
         this.survey = new ReplicaSurvey(homes.me(), nodes);
         this.recovery = new HomeRecovery(homes, localReplicas, survey, me, views, nodes);
         this.updates = new ReplicaUpdates(homes, copies, unflushed, sender, survey, limits.interval(), nodes, time);
+        this.formerUpdates = new FormerHomeUpdates(homes, copies, sender, updates.queue(), limits.interval(), nodes);
+        this.formerHomeTimeout = limits.interval().multipliedBy(FORMER_HOME_INTERVALS).plus(REBOOT_TIME);
         this.rounds = Loop.every("replicas", interval(limits), this::runRound).onPlatformThread();
         homes.gate().checkWith(new Checker());
     }
@@ -154,6 +162,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
             fetchLocations(recovery.finishRound(now));
             localReplicas.recordRestoredHomes(survey.responses());
             localReplicas.stored().retireObsolete(survey::replicasOf);
+            localReplicas.stored().holdAbandoned(formerHomeTimeout);
         } finally {
             newcomers.forEach(node -> asked.add(Contact.of(node)));
             homes.gate().roundFinished();
@@ -168,6 +177,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
                         || !home.getValue().node().equals(homes.me()));
         Map<Owner, StoredCopy> onDisk = scan(here);
         Set<Owner> inUse = homes.inUse(views.current());
+        formerUpdates.update(onDisk.values(), inUse, now);
         boolean shouldDeferNewReplicas = shouldDeferNewReplicas(view, now);
         for (Map.Entry<Owner, Entry> each : here.entrySet()) {
             Owner user = each.getKey();
@@ -259,7 +269,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
         Optional<String> problem = files.transferProblem();
         if (problem.isPresent() && !hasNoPartner(views.current()))
             return List.of(UNAVAILABLE.with("node", homes.me(), "cause", problem.get()));
-        return Stream.of(recovery.alerts(), updates.alerts(), localReplicas.returnedFiles())
+        return Stream.of(recovery.alerts(), updates.alerts(), formerUpdates.alerts(), localReplicas.returnedFiles())
                 .flatMap(List::stream)
                 .toList();
     }

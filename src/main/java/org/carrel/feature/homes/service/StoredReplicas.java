@@ -2,6 +2,7 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
@@ -40,6 +42,9 @@ final class StoredReplicas {
     private final Set<Owner> busy = ConcurrentHashMap.newKeySet();
     /// Serializes disk scans, so that an older scan cannot overwrite the result of a newer scan.
     private final ReentrantLock scanLock = new ReentrantLock();
+
+    /// When each replica of a former home was first seen in its current state.
+    private final Map<Replica, Instant> unchangedSince = new ConcurrentHashMap<>();
 
     private volatile boolean wasScanned;
 
@@ -79,18 +84,18 @@ final class StoredReplicas {
         }
     }
 
-    /// Returns the replicas, except those of accounts that no longer exist.
+    /// Returns the replicas, except those of former homes and of accounts that no longer exist.
     List<Replica> replicas() throws IOException {
         if (!wasScanned) scan();
-        return list.replicas().stream().filter(this::isOwned).toList();
+        return list.replicas().stream().filter(this::isOfCurrentHome).toList();
     }
 
     Optional<Replica> of(Owner user) {
-        return list.of(user).filter(this::isOwned);
+        return list.of(user).filter(this::isOfCurrentHome);
     }
 
-    private boolean isOwned(Replica replica) {
-        return registry.owners().owns(replica.user(), replica.label());
+    private boolean isOfCurrentHome(Replica replica) {
+        return !replica.label().isOfFormerHome() && registry.owners().owns(replica.user(), replica.label());
     }
 
     /// @return false if another task is changing the user's replica directory
@@ -159,6 +164,40 @@ final class StoredReplicas {
         files.prune(user, true, time.instant());
         refresh(user);
         log.info("converted the replica of a home directory to a snapshot user={}", user);
+    }
+
+    /// Returns the user's replica if it is of a former home that a session on another node still uses.
+    Optional<Replica> ofFormerHome(Owner user) {
+        return list.of(user).filter(replica -> replica.label().isOfFormerHome());
+    }
+
+    /// Converts a former home's replica to a snapshot if the returned directory includes it. The caller must
+    /// hold the lock from `tryLock`.
+    void retireReturned(Owner user, HomeLabel returned) throws IOException, InterruptedException {
+        Optional<Lineage> replica = ofFormerHome(user).flatMap(it -> it.label().lineage());
+        if (replica.isEmpty() || returned.transfer().isPresent()) return;
+        if (returned.lineage().filter(it -> it.asFormerHome().includes(replica.orElseThrow())).isPresent())
+            retire(user);
+    }
+
+    /// Sets aside each replica of a former home that was not updated within the timeout. Its node may have lost
+    /// its disk, so the user gets the files from here.
+    void holdAbandoned(Duration timeout) throws IOException {
+        List<Replica> former = list.replicas().stream()
+                .filter(replica -> replica.label().isOfFormerHome())
+                .toList();
+        unchangedSince.keySet().retainAll(former);
+        Instant now = time.instant();
+        for (Replica replica : former) {
+            Instant since = unchangedSince.computeIfAbsent(replica, _ -> now);
+            if (now.isBefore(since.plus(timeout)) || !tryLock(replica.user())) continue;
+            try {
+                StoredCopy copy = refresh(replica.user());
+                if (copy.label().equals(replica.label())) hold(copy, false);
+            } finally {
+                unlock(replica.user());
+            }
+        }
     }
 
     /// Deletes expired snapshots and the remains of interrupted transfers.

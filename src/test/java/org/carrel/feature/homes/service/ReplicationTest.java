@@ -149,6 +149,44 @@ class ReplicationTest {
     }
 
     @Test
+    void the_work_of_a_session_in_a_former_home_survives_the_loss_of_its_disk() throws Exception {
+        Machine second = replicatedNote("first");
+        n1.startSession();
+        lab.cutOff(n1);
+        second.replicas.restore(ADA);
+        lab.reconnect(n1);
+        for (String text : List.of("draft", "final")) {
+            n1.writeInSession("thesis", text);
+            lab.replicate(n1);
+            lab.settle();
+        }
+        assertThat(second.replica()).as("the former home's replica cannot replace the home").isEmpty();
+        assertThat(lab.filesOf(ADA)).containsExactly("note=first");
+
+        n1 = n1.replaceDisk();
+        lab.clock.advance(Duration.ofMinutes(20));
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=final", "note=first");
+    }
+
+    @Test
+    void the_replica_of_a_former_home_is_not_returned_after_the_directory_itself() throws Exception {
+        Machine second = replicatedNote("first");
+        n1.startSession();
+        lab.cutOff(n1);
+        second.replicas.restore(ADA);
+        lab.reconnect(n1);
+        n1.writeInSession("thesis", "draft");
+        lab.settle();
+        n1.writeInSession("thesis", "final");
+        n1.endSession();
+        lab.settle();
+        lab.clock.advance(Duration.ofMinutes(20));
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=final", "note=first");
+    }
+
+    @Test
     void a_transfer_that_was_under_way_when_the_node_died_does_not_delay_a_restore() throws Exception {
         Machine second = replicatedNote("dear");
         assertThat(second.replicas.receive(new Offer(ADA, HomeLabel.NONE, false), n1.id))
