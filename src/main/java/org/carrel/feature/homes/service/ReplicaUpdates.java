@@ -81,7 +81,7 @@ final class ReplicaUpdates implements AutoCloseable {
             HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
 
     private final TransferQueue queue = new TransferQueue(SHORT_TRANSFER);
-    private Set<Owner> working = Set.of();
+    private volatile Set<Owner> working = Set.of();
     private Set<Owner> resting = Set.of();
     /// The users whose files may have changed since their last transfer started.
     private final Set<Owner> changed = ConcurrentHashMap.newKeySet();
@@ -189,6 +189,7 @@ final class ReplicaUpdates implements AutoCloseable {
         Owner user = home.user();
         if (queue.isUnderWay(user) || justSent.contains(user)) return;
         if (unflushed.inDoubt(user).isPresent()) return;
+        if (changed.contains(user)) home.label().lineage().ifPresent(it -> unflushed.recordUse(user, it));
         Map<NodeName, Replica> replicas = survey.replicasOf(user);
         Optional<NodeName> diverged = replicas.entrySet().stream()
                 .filter(each -> each.getValue().label().divergesFrom(home.label()))
@@ -262,7 +263,8 @@ final class ReplicaUpdates implements AutoCloseable {
             sender.send(advanced.get(), nodes.at(to).api(ReplicaService.class));
             // rsync reads from the page cache, so only a flush after the transfer covers everything that was sent.
             sender.files().flush(user);
-            unflushed.remove(user);
+            if (!working.contains(user)) unflushed.remove(user);
+            else advanced.get().label().lineage().ifPresent(sent -> unflushed.recordFlush(user, sent));
             failures.remove(user);
         } catch (IOException | RuntimeException failed) {
             changed.add(user);
@@ -336,5 +338,6 @@ final class ReplicaUpdates implements AutoCloseable {
     @Override
     public void close() {
         queue.close();
+        unflushed.removeUses();
     }
 }

@@ -74,6 +74,31 @@ public final class UnflushedHomes {
         write(user, new Mark(boot, flushed, next));
     }
 
+    /// Records that a session can change the home. A failure is only logged, because a home on a full
+    /// disk must still be replicated.
+    void recordUse(Owner user, Lineage current) {
+        Mark known = marks.get(user);
+        if (known == null || !known.describes(current)) recordFlush(user, current);
+    }
+
+    /// Records that a home has been replicated and flushed, and is still in use.
+    void recordFlush(Owner user, Lineage flushed) {
+        try {
+            write(user, new Mark(boot, flushed, flushed));
+        } catch (IOException failed) {
+            log.warn("could not record an unflushed home user={} cause={}", user, failed.toString());
+            remove(user);
+        }
+    }
+
+    /// Removes the records that only say that a home is in use. After a regular reboot, they would
+    /// give each user a folder of outdated files.
+    void removeUses() {
+        marks.forEach((user, mark) -> {
+            if (mark.boot().equals(boot) && mark.flushed().equals(mark.latest())) remove(user);
+        });
+    }
+
     private void write(Owner user, Mark mark) throws IOException {
         String text = String.join("\n", boot, mark.flushed().text(), mark.latest().text()) + "\n";
         if (Files.notExists(directory)) AtomicFile.sync(Files.createDirectories(directory).resolve(".."));

@@ -66,6 +66,25 @@ class UncleanBootTest {
     }
 
     @Test
+    void a_file_that_was_being_saved_again_keeps_its_replicated_version() throws Exception {
+        n1.startSession();
+        lab.replicate(n1);
+        cutPowerAndEmpty("thesis");
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=dear", "thesis=");
+    }
+
+    @Test
+    void a_regular_reboot_casts_no_doubt_on_a_home_in_use() throws Exception {
+        n1.startSession();
+        lab.replicate(n1);
+        n1.writeInSession("thesis", "changed");
+        n1 = n1.restart().cutPower();
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("thesis=changed");
+    }
+
+    @Test
     void a_restart_of_carrel_casts_no_doubt_on_a_home() throws Exception {
         replicateWithoutFlush();
         n1.writeInSession("result", "43");
