@@ -46,6 +46,7 @@ import org.carrel.feature.quotas.disk.HomeMeter;
 import org.carrel.feature.quotas.disk.HomeWriters;
 import org.carrel.feature.quotas.disk.UploadLimits;
 import org.carrel.feature.quotas.disk.WorkspaceAllowance;
+import org.carrel.feature.quotas.reserve.DiskGuards;
 import org.carrel.feature.quotas.term.EndTermCommand;
 import org.carrel.feature.quotas.term.FileEraser;
 import org.carrel.feature.quotas.term.TermMembers;
@@ -88,17 +89,23 @@ public final class QuotasFeature implements Feature {
                 (name, copy) -> node.extensions.require(LastHomeNodes.class).hadHome(name, copy),
                 node.settings.node().name());
         HomeMeter meter = owner -> measure(node, use, owner);
+        DiskGuards guards = new DiskGuards(node, meter);
         WorkspaceAllowance workspaces = new WorkspaceAllowance(node.apps::catalog, node.apps.kinds.traits(), use);
         node.extensions.provide(
                 WriteLimits.class, new UploadLimits(use, node.users.registry, meter, node.time, workspaces::bytesOf));
         Baselines baselines = new Baselines(node.store, use, node.users.registry, meter, node.time);
         node.extensions.provide(HomeAdditions.class, baselines);
-        node.extensions.provide(LaunchObserver.class, baselines::beforeLaunch);
+        node.extensions.provide(LaunchObserver.class, (session, owner) -> {
+            guards.wake();
+            baselines.beforeLaunch(session, owner);
+        });
         node.extensions.provide(Banners.Personal.class, new DiskBanners(use, node.time));
         node.extensions.provide(
                 RightsByName.class, name -> limits(node).byUser().containsKey(name));
         return running -> {
             startQuotas(node, running, use, meter, baselines);
+            node.closer.add(guards).start(running.sessions().agent);
+            node.extensions.provide(AlertSource.class, guards);
             startTerms(node, running, eraser);
         };
     }

@@ -188,6 +188,10 @@ public final class ProcessLauncher
         return processControl.measureFolder(folder);
     }
 
+    public long measureTemporaryFiles(SessionId id) throws IOException {
+        return processControl.measureTemporaryFiles(id);
+    }
+
     public SlurmRunner slurm() {
         return new SlurmRunner() {
             @Override

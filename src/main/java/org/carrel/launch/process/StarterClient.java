@@ -200,6 +200,12 @@ public final class StarterClient implements ProcessControl {
     }
 
     @Override
+    public long measureTemporaryFiles(SessionId id) throws IOException {
+        return starter.ask(new Request.MeasureTemporaryFiles(id), Response.MeasuredFolder.class)
+                .bytes();
+    }
+
+    @Override
     public long measureFolder(GroupFolder folder) throws IOException {
         return starter.ask(new Request.MeasureFolder(folder), Response.MeasuredFolder.class)
                 .bytes();

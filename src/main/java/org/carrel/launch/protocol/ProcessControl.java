@@ -101,6 +101,9 @@ public interface ProcessControl extends AutoCloseable {
     /// Returns the bytes that a writable folder uses.
     long measureFolder(GroupFolder folder) throws IOException, InterruptedException;
 
+    /// Returns the bytes that the temporary files of a process or container session use.
+    long measureTemporaryFiles(SessionId id) throws IOException;
+
     @Override
     void close();
 

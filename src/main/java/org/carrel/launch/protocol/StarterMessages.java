@@ -74,6 +74,9 @@ public final class StarterMessages {
 
         record MeasureFolder(GroupFolder folder) implements Request {}
 
+        /// The response is `MeasuredFolder`.
+        record MeasureTemporaryFiles(SessionId id) implements Request {}
+
         /// The response is `FoundCap`.
         record FindCap(boolean isForContainers) implements Request {}
 

@@ -110,6 +110,7 @@ public final class StarterWire {
         RUN_WORKSPACE_SCRIPT,
         CHECK_FOLDER,
         MEASURE_FOLDER,
+        MEASURE_TEMPORARY_FILES,
         FIND_CAP,
         PREPARE_CAP,
         CHANGE_CGROUP,
@@ -192,6 +193,8 @@ public final class StarterWire {
                 }
                 case Request.MeasureFolder(var folder) ->
                     writeFolder(writeEnum(out, RequestType.MEASURE_FOLDER), folder);
+                case Request.MeasureTemporaryFiles(var id) ->
+                    write(writeEnum(out, RequestType.MEASURE_TEMPORARY_FILES), id.value());
                 case Request.SendSignal(var signal, var to) ->
                     write(writeEnum(writeEnum(out, RequestType.SEND_SIGNAL), signal), to);
                 case Request.MarkReady(var identity) -> write(writeEnum(out, RequestType.MARK_READY), identity);
@@ -322,6 +325,7 @@ public final class StarterWire {
                         readBoolean(in),
                         Optional.of(text(in)).filter(it -> !it.isEmpty()).map(AccountId::new)));
             case MEASURE_FOLDER -> new Request.MeasureFolder(groupFolder(in));
+            case MEASURE_TEMPORARY_FILES -> new Request.MeasureTemporaryFiles(new SessionId(text(in)));
             case START -> new Request.Start(job(in));
             case SEND_SIGNAL -> new Request.SendSignal(readEnum(in, Signal.values()), identity(in));
             case MARK_READY -> new Request.MarkReady(identity(in));

@@ -184,6 +184,11 @@ public final class LocalProcessControl implements ProcessControl {
         return groupDirectories.measure(folder);
     }
 
+    @Override
+    public long measureTemporaryFiles(SessionId id) throws IOException {
+        return FolderFiles.measure(SessionDirectory.of(directories, id).tmp());
+    }
+
     private List<String> mountPrefix(ProcessSpec job, SessionDirectory session, Account account, Path home)
             throws IOException, InterruptedException {
         TmpfsMounts mounts = new TmpfsMounts(job, session, account.withHome(home));

@@ -214,6 +214,8 @@ public final class Starter implements AutoCloseable {
                 new Response.PreparedFolder(processControl.prepareFolder(folder).toString());
             case Request.CheckFolder(var check) -> new Response.CheckedFolder(processControl.checkFolder(check));
             case Request.MeasureFolder(var folder) -> new Response.MeasuredFolder(processControl.measureFolder(folder));
+            case Request.MeasureTemporaryFiles(var id) ->
+                new Response.MeasuredFolder(processControl.measureTemporaryFiles(id));
             case Request.Homes() -> new Response.FoundHomes(userFiles.present());
             case Request.Pack(var user, var inUse) ->
                 stream(client, watchdog, (from, to) -> {

@@ -20,7 +20,7 @@ final class DiskSpaceCheck implements AlertSource {
     private static final AlertType FULL = AlertType.error(
             "disk.full",
             "the disk of {node} is full: {free} MiB is free and at least {required}"
-                    + " MiB is required; free up space in {directory}",
+                    + " MiB is required; free up space on the disk that contains {directory}",
             "running sessions continue; new sessions can start again as soon as disk space is available");
     private static final AlertType UNWRITABLE = AlertType.error(
             "disk.unwritable",

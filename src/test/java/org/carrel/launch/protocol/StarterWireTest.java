@@ -78,6 +78,7 @@ class StarterWireTest {
             new Request.ChangeCgroup(
                     CgroupWriter.Step.ENFORCE_LIMIT, new SessionId("k7m2p4q6r3s5t5v6"), "/sys/fs/cgroup/a"),
             new Request.MeasureFolder(new GroupFolder("lab", true)),
+            new Request.MeasureTemporaryFiles(ID),
             new Request.Clean(IDENTITY),
             new Request.Forget(ID),
             new Request.Pack(ADA, true),

@@ -265,7 +265,8 @@ class RealFailuresTest {
                 assertThat(small.start(agent, "ben", "serve"))
                         .isEqualTo(new StartResult.Impossible(
                                 Message.plain("the disk of n1 is full: 0 MiB is free and at least 1 MiB is required;"
-                                        + " free up space in " + disk.at().resolve("state/agent"))));
+                                        + " free up space on the disk that contains "
+                                        + disk.at().resolve("state/agent"))));
                 assertThat(small.start(agent, "ada", "serve")).isInstanceOf(StartResult.Existing.class);
                 assertThat(ReadinessProbe.requestStatus("GET", RealAgentFixture.endpoint(running), "/", List.of()))
                         .isEqualTo(200);

@@ -1,0 +1,162 @@
+package org.carrel.feature.quotas.reserve;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
+import org.carrel.base.file.FreeSpace;
+import org.carrel.cli.Formatting;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds out who is filling one disk (docs/adr/0140). Only one thread may call `check`.
+final class DiskGuard implements AlertSource {
+    private static final AlertType LOW = AlertType.warning(
+                    "disk.low",
+                    "the disk that contains {directory} on {node} has less free space than its reserve of {reserve}",
+                    "free up space or enlarge the disk. The largest directory that sessions use is: {largest}")
+            .per("directory");
+    private static final AlertType FILLED = AlertType.error(
+                    "disk.filled",
+                    "{user} was filling the disk of {node}: {directory} grew by {size} as the free space ran out",
+                    "ask the user to delete files in My files, and consider a disk quota in `homes.disk`")
+            .per("user");
+
+    private static final Logger log = LoggerFactory.getLogger(DiskGuard.class);
+
+    /// Directories are measured only below this multiple of the reserve, because measuring is expensive.
+    private static final int SURVEY_FACTOR = 4;
+    private static final int MAX_MEASUREMENTS = 4;
+    private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(30);
+    /// Temporary files vanish with their session, but administrators must still learn what happened.
+    private static final Duration MIN_ALERT_TIME = Duration.ofHours(1);
+
+    private record Incident(Alert alert, Instant at) {}
+
+    private final NodeName node;
+    private final GuardedDisk disk;
+    private final InstantSource time;
+    private final Map<Owner, Incident> incidents = new ConcurrentHashMap<>();
+    /// The directories that have been in use since the last survey. A session may end before the next one.
+    private final Set<Place> known = new HashSet<>();
+    private volatile Optional<DiskSurvey> last = Optional.empty();
+    private volatile FreeSpace space = new FreeSpace(0, 0);
+
+    DiskGuard(NodeName node, GuardedDisk disk, InstantSource time) {
+        this.node = node;
+        this.disk = disk;
+        this.time = time;
+    }
+
+    /// @return how much can still be written before the reserve is reached
+    long check() throws InterruptedException {
+        space = disk.space();
+        if (!space.isLow()) forgetIncidents();
+        if (space.freeBytes() >= SURVEY_FACTOR * space.reserveBytes()) {
+            last = Optional.empty();
+            known.clear();
+            return space.reserveBytes() == 0 ? Long.MAX_VALUE : space.spareBytes();
+        }
+        Map<Place, Set<SessionId>> writers = disk.writers();
+        Set<Place> added = new HashSet<>(writers.keySet());
+        added.removeAll(known);
+        known.addAll(added);
+        Optional<DiskSurvey> earlier = last;
+        if (earlier.isEmpty() || earlier.get().isOutdatedAt(space.freeBytes())) {
+            survey(earlier, writers);
+            // The space is changing, so the next check must follow soon.
+            return 0;
+        }
+        if (!added.isEmpty()) last = Optional.of(earlier.get().with(measure(added)));
+        return space.spareBytes();
+    }
+
+    private void forgetIncidents() {
+        Instant oldest = time.instant().minus(MIN_ALERT_TIME);
+        incidents.values().removeIf(incident -> incident.at().isBefore(oldest));
+    }
+
+    private void survey(Optional<DiskSurvey> earlier, Map<Place, Set<SessionId>> writers) throws InterruptedException {
+        long freeBefore = space.freeBytes();
+        Map<Place, Long> sizes = measure(known);
+        space = disk.space();
+        DiskSurvey survey = new DiskSurvey((freeBefore + space.freeBytes()) / 2, sizes);
+        last = Optional.of(survey);
+        known.retainAll(writers.keySet());
+        // If the next survey would end below the reserve, waiting for it would be too late.
+        boolean isUrgent = space.isLow() || freeBefore - space.freeBytes() > space.spareBytes();
+        Optional<DiskSurvey.Cause> cause = earlier.flatMap(survey::causeOfLossSince);
+        if (!isUrgent || cause.isEmpty()) return;
+        report(cause.get());
+    }
+
+    private Map<Place, Long> measure(Set<Place> places) throws InterruptedException {
+        List<Place> all = List.copyOf(places);
+        List<Callable<Long>> tasks = new ArrayList<>();
+        for (Place place : all) tasks.add(() -> disk.measure(place));
+        ExecutorService threads = Executors.newFixedThreadPool(
+                MAX_MEASUREMENTS, Thread.ofVirtual().name("survey-disk").factory());
+        try {
+            List<Future<Long>> results = threads.invokeAll(tasks, SURVEY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            Map<Place, Long> sizes = new HashMap<>();
+            for (int i = 0; i < all.size(); i++) {
+                Future<Long> result = results.get(i);
+                if (result.state() == Future.State.SUCCESS) sizes.put(all.get(i), result.resultNow());
+                else log.debug("could not measure a directory path={}", all.get(i).directory());
+            }
+            return sizes;
+        } finally {
+            // `close` would wait for a measurement that hangs.
+            threads.shutdownNow();
+        }
+    }
+
+    private void report(DiskSurvey.Cause cause) {
+        Place place = cause.place();
+        String size = Formatting.bytes(cause.bytes());
+        Alert alert = FILLED.with("user", place.owner(), "node", node, "directory", place.directory(), "size", size);
+        if (incidents.put(place.owner(), new Incident(alert, time.instant())) == null)
+            log.warn("a user is filling the disk user={} path={} growth={}", place.owner(), place.directory(), size);
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        List<Alert> alerts = new ArrayList<>();
+        FreeSpace current = space;
+        if (current.isLow()) {
+            String reserve = Formatting.bytes(current.reserveBytes());
+            alerts.add(LOW.with("directory", disk.directory(), "node", node, "reserve", reserve, "largest", largest()));
+        }
+        incidents.values().stream().limit(MAX_ALERTS).map(Incident::alert).forEach(alerts::add);
+        return alerts;
+    }
+
+    /// A disk that fills within one check has no earlier survey, so only the size points to the cause.
+    private String largest() {
+        return last.stream()
+                .flatMap(survey -> survey.sizes().entrySet().stream())
+                .max(Map.Entry.comparingByValue())
+                .map(it -> it.getKey().directory() + " (" + it.getKey().owner() + ", "
+                        + Formatting.bytes(it.getValue()) + ")")
+                .orElse("-");
+    }
+}

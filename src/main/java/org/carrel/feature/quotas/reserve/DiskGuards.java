@@ -1,0 +1,155 @@
+package org.carrel.feature.quotas.reserve;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertSource;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
+import org.carrel.base.file.FreeSpace;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
+import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.feature.quotas.disk.HomeMeter;
+import org.carrel.feature.quotas.disk.HomeWriters;
+import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.server.NodeContext;
+import org.carrel.session.agent.Agent;
+
+/// Runs a `DiskGuard` for the disk of the homes and for the disk of the sessions' temporary files, which are
+/// usually the same disk.
+public final class DiskGuards implements AlertSource, AutoCloseable {
+    /// The pause between two checks is as long as a fast disk needs to reach the reserve, within these limits.
+    private static final long FAST_BYTES_PER_MILLISECOND = 2L << 20;
+    private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+    private final NodeContext node;
+    private final ProcessLauncher launcher;
+    private final HomeMeter meter;
+    private volatile List<DiskGuard> guards = List.of();
+    private volatile Optional<Loop> loop = Optional.empty();
+
+    public DiskGuards(NodeContext node, HomeMeter meter) {
+        this.node = node;
+        this.launcher = node.apps.processLauncher;
+        this.meter = meter;
+    }
+
+    /// The loop has a platform thread, because reading the free space blocks if a file server hangs.
+    public void start(Agent agent) {
+        loop = Optional.of(Loop.of("disk-guard", MAX_PAUSE, () -> check(agent))
+                .onPlatformThread()
+                .start());
+    }
+
+    /// Asks for a check, so that a new session's home is measured before it grows. Never blocks.
+    public void wake() {
+        loop.ifPresent(Loop::request);
+    }
+
+    private Trigger check(Agent agent) throws InterruptedException {
+        boolean hasSessions = agent.current().sessions().values().stream()
+                .anyMatch(session -> session.state().isLive());
+        // The homes' directory may be created or mounted later, so the disks are chosen when a session needs them.
+        if (guards.isEmpty() && hasSessions) guards = createGuards(agent);
+        long spareBytes = Long.MAX_VALUE;
+        for (DiskGuard guard : guards) spareBytes = Math.min(spareBytes, guard.check());
+        long millis = Math.clamp(spareBytes / FAST_BYTES_PER_MILLISECOND, MIN_PAUSE.toMillis(), MAX_PAUSE.toMillis());
+        return !hasSessions || millis == MAX_PAUSE.toMillis()
+                ? new Trigger.Timeout(MAX_PAUSE, true, MIN_PAUSE)
+                : new Trigger.Timeout(Duration.ofMillis(millis), false, MIN_PAUSE);
+    }
+
+    private List<DiskGuard> createGuards(Agent agent) {
+        Path homes = launcher.homesDirectory();
+        Path state = node.settings.stateDirectory();
+        return isSameDisk(homes, state)
+                ? List.of(guard(agent, state, true, true))
+                : List.of(guard(agent, homes, true, false), guard(agent, state, false, true));
+    }
+
+    private boolean isSameDisk(Path homes, Path state) {
+        try {
+            return Files.getAttribute(homes, "unix:dev").equals(Files.getAttribute(state, "unix:dev"));
+        } catch (IOException missing) {
+            return node.settings.storage().sharedHomes().isEmpty();
+        }
+    }
+
+    private DiskGuard guard(Agent agent, Path directory, boolean hasHomes, boolean hasTemporaryFiles) {
+        GuardedDisk disk = new LocalDisk(agent, directory, hasHomes, hasTemporaryFiles);
+        return new DiskGuard(node.settings.node().name(), disk, node.time);
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        return guards.stream().flatMap(guard -> guard.activeAlerts().stream()).toList();
+    }
+
+    @Override
+    public void close() {
+        loop.ifPresent(Loop::stop);
+    }
+
+    private final class LocalDisk implements GuardedDisk {
+        private final Agent agent;
+        private final Path directory;
+        private final boolean hasHomes;
+        private final boolean hasTemporaryFiles;
+        private final HomeWriters homeWriters;
+
+        LocalDisk(Agent agent, Path directory, boolean hasHomes, boolean hasTemporaryFiles) {
+            this.agent = agent;
+            this.directory = directory;
+            this.hasHomes = hasHomes;
+            this.hasTemporaryFiles = hasTemporaryFiles;
+            this.homeWriters = new HomeWriters(
+                    node.settings.node().name(),
+                    agent,
+                    node.apps.catalog(),
+                    node.extensions.require(HomeLocator.class));
+        }
+
+        @Override
+        public Path directory() {
+            return directory;
+        }
+
+        @Override
+        public FreeSpace space() {
+            return FreeSpace.of(directory, node.settings.http().limits().diskReserveBytes());
+        }
+
+        @Override
+        public Map<Place, Set<SessionId>> writers() {
+            Map<Place, Set<SessionId>> writers = new HashMap<>();
+            if (hasHomes)
+                homeWriters
+                        .find()
+                        .forEach((user, ids) ->
+                                writers.put(new Place(user, launcher.home(user), Optional.empty()), ids));
+            if (!hasTemporaryFiles) return writers;
+            for (Session session : agent.current().sessions().values()) {
+                Path tmp = launcher.directory(session.id()).resolve("tmp");
+                if (session.state().isLive() && Files.isDirectory(tmp))
+                    writers.put(new Place(session.owner(), tmp, Optional.of(session.id())), Set.of(session.id()));
+            }
+            return writers;
+        }
+
+        @Override
+        public long measure(Place place) throws IOException, InterruptedException {
+            return place.session().isPresent()
+                    ? launcher.measureTemporaryFiles(place.session().get())
+                    : meter.measure(place.owner()).bytes();
+        }
+    }
+}

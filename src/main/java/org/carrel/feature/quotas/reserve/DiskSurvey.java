@@ -1,0 +1,56 @@
+package org.carrel.feature.quotas.reserve;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
+
+/// The free space of a disk, and the sizes of its directories at the same time.
+/// @param sizes omits the directories that could not be measured
+record DiskSurvey(long freeBytes, Map<Place, Long> sizes) {
+    private static final long MIN_CHANGE_BYTES = 16L << 20;
+
+    /// Growth beyond this multiple of the loss was offset by deletions, and may have ended long ago.
+    private static final int MAX_GROWTH_FACTOR = 4;
+
+    /// @param place the owner's directory that grew by the largest amount
+    /// @param bytes the growth of that directory
+    record Cause(Place place, long bytes) {}
+
+    DiskSurvey {
+        sizes = Map.copyOf(sizes);
+    }
+
+    /// Returns whether the free space has changed enough for a new survey. The steps shrink as the disk fills.
+    boolean isOutdatedAt(long currentFreeBytes) {
+        return Math.abs(freeBytes - currentFreeBytes) >= Math.max(MIN_CHANGE_BYTES, freeBytes / 8);
+    }
+
+    DiskSurvey with(Map<Place, Long> added) {
+        Map<Place, Long> all = new HashMap<>(sizes);
+        all.putAll(added);
+        return new DiskSurvey(freeBytes, all);
+    }
+
+    /// Finds the owner whose growth explains more than half of the space that was lost since an earlier survey.
+    Optional<Cause> causeOfLossSince(DiskSurvey earlier) {
+        long lostBytes = earlier.freeBytes() - freeBytes;
+        if (lostBytes < MIN_CHANGE_BYTES / 2) return Optional.empty();
+        Map<Place, Long> byPlace = new HashMap<>();
+        Map<Owner, Long> byOwner = new HashMap<>();
+        sizes.forEach((place, bytes) -> {
+            long growth = bytes - earlier.sizes().getOrDefault(place, bytes);
+            byPlace.put(place, growth);
+            byOwner.merge(place.owner(), growth, Long::sum);
+        });
+        Optional<Owner> owner = byOwner.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .filter(it -> it.getValue() > lostBytes / 2 && it.getValue() <= lostBytes * MAX_GROWTH_FACTOR)
+                .map(Map.Entry::getKey);
+        return byPlace.entrySet().stream()
+                .filter(it -> owner.equals(Optional.of(it.getKey().owner())))
+                .max(Map.Entry.comparingByValue())
+                .map(it -> new Cause(it.getKey(), it.getValue()));
+    }
+}

@@ -1,0 +1,136 @@
+package org.carrel.feature.quotas.reserve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.base.file.FreeSpace;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// All sizes are in MiB. The disk starts with 2000 free, and its reserve is 512.
+class DiskGuardTest {
+    private static final SessionId OF_ADA = new SessionId("a".repeat(16));
+    private static final SessionId OF_BEN = new SessionId("b".repeat(16));
+    private static final Place ADA = new Place(new UserId("ada"), Path.of("/homes/ada"), Optional.empty());
+    private static final Place ADA_TMP = new Place(ADA.owner(), Path.of("/boxes/a/tmp"), Optional.of(OF_ADA));
+    private static final Place BEN = new Place(new UserId("ben"), Path.of("/homes/ben"), Optional.empty());
+
+    private final Map<Place, Set<SessionId>> inUse =
+            new HashMap<>(Map.of(ADA, Set.of(OF_ADA), ADA_TMP, Set.of(OF_ADA), BEN, Set.of(OF_BEN)));
+    private final Map<Place, Long> sizes = new ConcurrentHashMap<>();
+    private final AtomicInteger measurements = new AtomicInteger();
+    private long free = 2000;
+    private Instant now = Instant.EPOCH;
+    private DiskGuard guard;
+
+    private final class FakeDisk implements GuardedDisk {
+        @Override
+        public Path directory() {
+            return Path.of("/state");
+        }
+
+        @Override
+        public FreeSpace space() {
+            return new FreeSpace(free << 20, 512L << 20);
+        }
+
+        @Override
+        public Map<Place, Set<SessionId>> writers() {
+            return Map.copyOf(inUse);
+        }
+
+        @Override
+        public long measure(Place place) {
+            measurements.incrementAndGet();
+            return sizes.getOrDefault(place, 0L) << 20;
+        }
+    }
+
+    @BeforeEach
+    void open() throws InterruptedException {
+        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), () -> now);
+        guard.check();
+    }
+
+    @Test
+    void the_alert_names_the_user_and_the_directory() throws InterruptedException {
+        write(ADA, 1600);
+        assertThat(accusations()).singleElement().asString().startsWith("ada ").contains("/homes/ada");
+    }
+
+    @Test
+    void temporary_files_are_reported_for_an_hour_after_they_are_gone() throws InterruptedException {
+        write(ADA_TMP, 1600);
+        write(ADA_TMP, -1600);
+        assertThat(accusations()).singleElement().asString().contains("/boxes/a/tmp");
+        now = now.plus(Duration.ofMinutes(61));
+        guard.check();
+        assertThat(guard.activeAlerts()).isEmpty();
+    }
+
+    @Test
+    void a_writer_that_has_already_exited_is_named() throws InterruptedException {
+        inUse.remove(BEN);
+        write(BEN, 1600);
+        assertThat(accusations()).singleElement().asString().contains("/homes/ben");
+    }
+
+    @Test
+    void a_large_file_that_leaves_the_reserve_free_raises_no_alert() throws InterruptedException {
+        write(ADA, 1400);
+        assertThat(guard.activeAlerts()).isEmpty();
+    }
+
+    @Test
+    void nobody_is_blamed_if_root_fills_the_disk_while_a_user_saves() throws InterruptedException {
+        write(ADA, 1200);
+        free -= 700;
+        write(ADA, 20);
+        assertThat(accusations()).isEmpty();
+        assertThat(guard.activeAlerts()).hasSize(1);
+    }
+
+    @Test
+    void files_from_before_a_session_do_not_count() throws InterruptedException {
+        Place cleo = new Place(new UserId("cleo"), Path.of("/homes/cleo"), Optional.empty());
+        sizes.put(cleo, 1600L);
+        inUse.put(cleo, Set.of(new SessionId("c".repeat(16))));
+        free -= 1600;
+        guard.check();
+        assertThat(accusations()).isEmpty();
+    }
+
+    @Test
+    void nothing_is_measured_while_the_disk_has_plenty_of_space() throws InterruptedException {
+        free = 100_000;
+        measurements.set(0);
+        write(ADA, 50_000);
+        assertThat(measurements.get()).isZero();
+    }
+
+    private void write(Place place, long size) throws InterruptedException {
+        sizes.merge(place, size, Long::sum);
+        free -= size;
+        guard.check();
+    }
+
+    private List<String> accusations() {
+        return guard.activeAlerts().stream()
+                .filter(alert -> alert.message().key().equals("disk.filled"))
+                .map(alert -> alert.message().text())
+                .toList();
+    }
+}
