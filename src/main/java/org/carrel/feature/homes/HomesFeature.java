@@ -178,8 +178,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         if (limits.isPresent()) {
             Path directory = StateDirectory.HOME.in(node.settings);
 
-            DiskReserve reserve =
-                    DiskReserve.of(launcher.homesDirectory(), limits.get().freePercent());
+            DiskReserve reserve = reserve(node, limits.get());
             LocalSnapshots.Parts parts = new LocalSnapshots.Parts(
                     homes, launcher.copies(), launcher.replicas(), limits.get(), reserve, cluster.views, node.time);
             LocalSnapshots snapshots = closer.add(new LocalSnapshots(parts, replicas, directory));
@@ -194,6 +193,13 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         addRoutes(node, running, Optional.of(service));
     }
 
+    private static DiskReserve reserve(NodeContext node, ReplicaLimits limits) {
+        return DiskReserve.of(
+                node.apps.processLauncher.homesDirectory(),
+                limits.freePercent(),
+                node.settings.http().limits().diskReserveBytes());
+    }
+
     private static LocalReplicaService startReplication(
             NodeContext node,
             Closer closer,
@@ -206,7 +212,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         StoredCopies copies = node.apps.processLauncher.copies();
         ReplicaFiles files = node.apps.processLauncher.replicas();
         Path directory = StateDirectory.HOME.in(node.settings);
-        DiskReserve reserve = DiskReserve.of(node.apps.processLauncher.homesDirectory(), limits.freePercent());
+        DiskReserve reserve = reserve(node, limits);
         LocalReplicaService replicas = closer.add(new LocalReplicaService(
                 homes, id, copies, files, directory, limits, reserve, cluster.views, node.time, additions(node)));
         UnflushedHomes unflushed =

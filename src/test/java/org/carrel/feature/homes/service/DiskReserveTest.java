@@ -11,6 +11,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskReserveTest {
     @Test
+    void copies_pause_below_the_reserve_whatever_the_percentage_is() {
+        assertThat(new DiskReserve(0, () -> 10, () -> true).problem(0)).isPresent();
+        assertThat(new DiskReserve(0, () -> 10, () -> false).problem(0)).isEmpty();
+    }
+
+    @Test
     void measuresTheDiskBeforeTheDirectoryExists(@TempDir Path state) {
         Path homes = state.resolve("homes");
 
