@@ -127,6 +127,11 @@ public final class CoreKeys {
             .scope(SettingScope.LOCAL)
             .help("Whether sessions are kept from connecting to [the ports of other users'"
                     + " sessions](security.md#private-ports).");
+    static final Setting<Boolean> SESSIONS_DISK_GUARD = SESSIONS.declare("disk-guard", flag())
+            .byDefault(false)
+            .changedIn(Defaults.V0_18, true)
+            .scope(SettingScope.LOCAL)
+            .help("Whether Carrel stops sessions that use up [the reserve of a disk](disk.md#the-reserve).");
     static final Setting<Duration> SESSIONS_LOGS = SESSIONS.declare(
                     "logs", duration(Duration.ofMinutes(10), Duration.ofDays(3660)))
             .byDefault(SessionLogSettings.DEFAULT.keep())

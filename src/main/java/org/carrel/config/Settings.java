@@ -167,11 +167,13 @@ public record Settings(
     /// @param accounts the mapping from users to the system accounts under which their sessions run
     /// @param sessionLogs the settings for the logs of ended sessions
     /// @param hasPrivatePorts whether sessions are kept from connecting to the ports of other users' sessions
+    /// @param hasDiskGuard whether sessions that use up the reserve of a disk are stopped
     public record Sessions(
             SystemAccountMapping accounts,
             Optional<String> pamService,
             SessionLogSettings sessionLogs,
-            boolean hasPrivatePorts) {}
+            boolean hasPrivatePorts,
+            boolean hasDiskGuard) {}
 
     /// How the server process stops, logs and sends email.
     /// @param drain how long a shutdown waits for requests in flight

@@ -101,6 +101,8 @@ public final class SettingsReader {
                     "requires the setting `sessions.accounts`, which maps users to system accounts");
         boolean hasPrivatePorts = sessions.find(CoreKeys.SESSIONS_PRIVATE_PORTS)
                 .orElse(CoreKeys.SESSIONS_PRIVATE_PORTS.defaultIn(defaults));
+        boolean hasDiskGuard =
+                sessions.find(CoreKeys.SESSIONS_DISK_GUARD).orElse(CoreKeys.SESSIONS_DISK_GUARD.defaultIn(defaults));
         sessions.rejectUnknownKeys();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty(CoreKeys.SIGN_IN);
@@ -132,7 +134,7 @@ public final class SettingsReader {
                         state,
                         runDirectory(top, base),
                         sharedHomes(homes, base)),
-                new Settings.Sessions(accounts, pamService, sessionLogs, hasPrivatePorts),
+                new Settings.Sessions(accounts, pamService, sessionLogs, hasPrivatePorts, hasDiskGuard),
                 new Settings.Operations(
                         top.get(CoreKeys.DRAIN),
                         top.get(CoreKeys.UPGRADE_DRAIN),

@@ -60,6 +60,12 @@ class InstallationDefaultsTest {
     }
 
     @Test
+    void only_new_installations_stop_sessions_that_fill_a_disk() throws Exception {
+        assertThat(settings("").sessions().hasDiskGuard()).isTrue();
+        assertThat(settings("defaults: 0.11").sessions().hasDiskGuard()).isFalse();
+    }
+
+    @Test
     void the_settings_override_the_age_of_the_installation() throws Exception {
         assertThat(settings("defaults: 0.10").sessions().hasPrivatePorts()).isFalse();
         useStateDirectory();

@@ -147,7 +147,11 @@ class SettingsTest {
                                         Path.of("/run/test"),
                                         Optional.empty()),
                                 new Settings.Sessions(
-                                        SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT, true),
+                                        SystemAccountMapping.NONE,
+                                        Optional.empty(),
+                                        SessionLogSettings.DEFAULT,
+                                        true,
+                                        true),
                                 new Settings.Operations(
                                         Duration.ofSeconds(30), Duration.ofHours(1), LogFormat.PLAIN, Optional.empty()),
                                 new Settings.Catalog(List.of(), List.of(), GroupRules.NONE, Branding.DEFAULT),
@@ -460,6 +464,7 @@ class SettingsTest {
                                         new SystemAccountMapping(Map.of("ada", "alovelace", "*", "*")),
                                         Optional.of("login"),
                                         new SessionLogSettings(Duration.ofDays(30), true),
+                                        true,
                                         true),
                                 new Settings.Operations(
                                         Duration.ofMinutes(1),

@@ -92,7 +92,9 @@ public final class QuotasFeature implements Feature {
         DiskGuards guards = new DiskGuards(node, meter);
         WorkspaceAllowance workspaces = new WorkspaceAllowance(node.apps::catalog, node.apps.kinds.traits(), use);
         node.extensions.provide(
-                WriteLimits.class, new UploadLimits(use, node.users.registry, meter, node.time, workspaces::bytesOf));
+                WriteLimits.class,
+                new UploadLimits(
+                        use, node.users.registry, meter, node.time, workspaces::bytesOf, guards::remainingBytes));
         Baselines baselines = new Baselines(node.store, use, node.users.registry, meter, node.time);
         node.extensions.provide(HomeAdditions.class, baselines);
         node.extensions.provide(LaunchObserver.class, (session, owner) -> {

@@ -41,6 +41,7 @@ import org.carrel.domain.node.NodeRules;
 import org.carrel.domain.node.NodeState;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -51,6 +52,7 @@ import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.Signal;
 import org.carrel.launch.StartupFiles;
 import org.carrel.session.Homes;
 import org.carrel.session.Progress;
@@ -338,6 +340,18 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     @Override
     public SharingAnswer share(SessionId id, UserId by, SharingChange change) throws InterruptedException {
         return sessionSharing.change(id, by, change);
+    }
+
+    /// Stops a session without giving it time to exit, because it would harm other users in the meantime.
+    public void kill(SessionId id, End reason) throws InterruptedException {
+        // The reason comes first, or the exit would count as a crash.
+        stop(id, reason);
+        Optional<Handle> handle = agentContext.handleOf(id);
+        try {
+            if (handle.isPresent()) agentContext.launcherOf(id).signal(handle.get(), Signal.KILL);
+        } catch (IOException e) {
+            log.warn("could not kill session session={} cause={}", id, e.toString());
+        }
     }
 
     public WrittenFileStore writtenFiles() {

@@ -38,6 +38,8 @@ import org.slf4j.LoggerFactory;
 /// Measures the home directories that this node's sessions use, and stops sessions that keep writing beyond a quota.
 /// One thread makes all decisions, and the measurements run beside it.
 public final class DiskMonitor implements AlertSource, AutoCloseable {
+    public static final Message DELETE_FILES = Message.of("end.delete-files", "delete files in My files");
+
     private static final AlertType UNMEASURED = AlertType.warning(
                     "disk.home-unmeasured",
                     "could not measure the home directory of {user}: {cause}",
@@ -171,7 +173,7 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
                         "end.home-quota",
                         "the home directory kept growing beyond its disk quota of {size}",
                         Formatting.bytes(limitBytes))
-                .then(Message.of("end.delete-files", "delete files in My files")));
+                .then(DELETE_FILES));
     }
 
     @Override

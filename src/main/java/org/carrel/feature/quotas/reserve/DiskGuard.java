@@ -22,13 +22,16 @@ import org.carrel.base.AlertType;
 import org.carrel.base.file.FreeSpace;
 import org.carrel.cli.Formatting;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.quotas.disk.DiskMonitor;
 import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out who is filling one disk (docs/adr/0140). Only one thread may call `check`.
+/// Finds out who is filling one disk, and stops that user (docs/adr/0140). Only one thread may call `check`.
 final class DiskGuard implements AlertSource {
     private static final AlertType LOW = AlertType.warning(
                     "disk.low",
@@ -50,20 +53,32 @@ final class DiskGuard implements AlertSource {
     /// Temporary files vanish with their session, but administrators must still learn what happened.
     private static final Duration MIN_ALERT_TIME = Duration.ofHours(1);
 
+    /// A user may start a session to clean up, but each new session could take another part of the reserve.
+    private static final int MAX_STOPS = 2;
+
+    private static final Message FILLING = Message.of("end.disk-filled", "the session was filling the disk");
+    private static final Message STILL_LOW = Message.of("end.disk-low", "the disk is still nearly full");
+
     private record Incident(Alert alert, Instant at) {}
 
     private final NodeName node;
     private final GuardedDisk disk;
+    private final Optional<DiskMonitor.Stopper> stopper;
     private final InstantSource time;
     private final Map<Owner, Incident> incidents = new ConcurrentHashMap<>();
     /// The directories that have been in use since the last survey. A session may end before the next one.
     private final Set<Place> known = new HashSet<>();
+    /// How often each user has been stopped since the disk last had its reserve.
+    private final Map<Owner, Integer> stops = new ConcurrentHashMap<>();
+    private final Set<SessionId> stopped = new HashSet<>();
     private volatile Optional<DiskSurvey> last = Optional.empty();
     private volatile FreeSpace space = new FreeSpace(0, 0);
 
-    DiskGuard(NodeName node, GuardedDisk disk, InstantSource time) {
+    /// @param stopper empty if the guard only raises alerts
+    DiskGuard(NodeName node, GuardedDisk disk, Optional<DiskMonitor.Stopper> stopper, InstantSource time) {
         this.node = node;
         this.disk = disk;
+        this.stopper = stopper;
         this.time = time;
     }
 
@@ -77,6 +92,10 @@ final class DiskGuard implements AlertSource {
             return space.reserveBytes() == 0 ? Long.MAX_VALUE : space.spareBytes();
         }
         Map<Place, Set<SessionId>> writers = disk.writers();
+        stopped.removeIf(id -> writers.values().stream().noneMatch(ids -> ids.contains(id)));
+        for (var entry : writers.entrySet())
+            if (stops.getOrDefault(entry.getKey().owner(), 0) >= MAX_STOPS)
+                stop(entry.getValue(), STILL_LOW.then(DiskMonitor.DELETE_FILES));
         Set<Place> added = new HashSet<>(writers.keySet());
         added.removeAll(known);
         known.addAll(added);
@@ -90,7 +109,13 @@ final class DiskGuard implements AlertSource {
         return space.spareBytes();
     }
 
+    /// Returns how much Carrel may add to the home. A user who has been stopped gets nothing of the reserve.
+    long remainingBytes(Owner owner) {
+        return stops.containsKey(owner) ? space.spareBytes() : Long.MAX_VALUE;
+    }
+
     private void forgetIncidents() {
+        stops.clear();
         Instant oldest = time.instant().minus(MIN_ALERT_TIME);
         incidents.values().removeIf(incident -> incident.at().isBefore(oldest));
     }
@@ -107,6 +132,21 @@ final class DiskGuard implements AlertSource {
         Optional<DiskSurvey.Cause> cause = earlier.flatMap(survey::causeOfLossSince);
         if (!isUrgent || cause.isEmpty()) return;
         report(cause.get());
+        Place place = cause.get().place();
+        Message why = place.session().isPresent() ? FILLING : FILLING.then(DiskMonitor.DELETE_FILES);
+        if (stop(writers.getOrDefault(place, Set.of()), why)) stops.merge(place.owner(), 1, Integer::sum);
+    }
+
+    /// @return whether any of the sessions had not been stopped before
+    private boolean stop(Set<SessionId> sessions, Message why) throws InterruptedException {
+        if (stopper.isEmpty()) return false;
+        boolean isAnyNew = false;
+        for (SessionId session : sessions)
+            if (stopped.add(session)) {
+                stopper.get().stop(session, End.Idle.because(why));
+                isAnyNew = true;
+            }
+        return isAnyNew;
     }
 
     private Map<Place, Long> measure(Set<Place> places) throws InterruptedException {

@@ -16,7 +16,9 @@ import org.carrel.base.Trigger;
 import org.carrel.base.file.FreeSpace;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.feature.quotas.disk.DiskMonitor;
 import org.carrel.feature.quotas.disk.HomeMeter;
 import org.carrel.feature.quotas.disk.HomeWriters;
 import org.carrel.launch.process.ProcessLauncher;
@@ -55,6 +57,14 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
         loop.ifPresent(Loop::request);
     }
 
+    /// Returns how much Carrel may add to a home on this node.
+    public long remainingBytes(Owner owner) {
+        return guards.stream()
+                .mapToLong(guard -> guard.remainingBytes(owner))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     private Trigger check(Agent agent) throws InterruptedException {
         boolean hasSessions = agent.current().sessions().values().stream()
                 .anyMatch(session -> session.state().isLive());
@@ -86,7 +96,10 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
 
     private DiskGuard guard(Agent agent, Path directory, boolean hasHomes, boolean hasTemporaryFiles) {
         GuardedDisk disk = new LocalDisk(agent, directory, hasHomes, hasTemporaryFiles);
-        return new DiskGuard(node.settings.node().name(), disk, node.time);
+        DiskMonitor.Stopper killer = agent::kill;
+        Optional<DiskMonitor.Stopper> stopper =
+                node.settings.sessions().hasDiskGuard() ? Optional.of(killer) : Optional.empty();
+        return new DiskGuard(node.settings.node().name(), disk, stopper, node.time);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.carrel.base.file.FreeSpace;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.quotas.disk.DiskMonitor;
 import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,7 @@ class DiskGuardTest {
             new HashMap<>(Map.of(ADA, Set.of(OF_ADA), ADA_TMP, Set.of(OF_ADA), BEN, Set.of(OF_BEN)));
     private final Map<Place, Long> sizes = new ConcurrentHashMap<>();
     private final AtomicInteger measurements = new AtomicInteger();
+    private final List<SessionId> stopped = new ArrayList<>();
     private long free = 2000;
     private Instant now = Instant.EPOCH;
     private DiskGuard guard;
@@ -61,7 +64,8 @@ class DiskGuardTest {
 
     @BeforeEach
     void open() throws InterruptedException {
-        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), () -> now);
+        DiskMonitor.Stopper stopper = (session, _) -> stopped.add(session);
+        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), Optional.of(stopper), () -> now);
         guard.check();
     }
 
@@ -100,6 +104,7 @@ class DiskGuardTest {
         free -= 700;
         write(ADA, 20);
         assertThat(accusations()).isEmpty();
+        assertThat(stopped).isEmpty();
         assertThat(guard.activeAlerts()).hasSize(1);
     }
 
@@ -111,6 +116,7 @@ class DiskGuardTest {
         free -= 1600;
         guard.check();
         assertThat(accusations()).isEmpty();
+        assertThat(stopped).isEmpty();
     }
 
     @Test
@@ -119,6 +125,43 @@ class DiskGuardTest {
         measurements.set(0);
         write(ADA, 50_000);
         assertThat(measurements.get()).isZero();
+    }
+
+    @Test
+    void only_the_writer_is_stopped_and_gets_no_uploads_until_files_are_deleted() throws InterruptedException {
+        sizes.put(BEN, 20L);
+        write(ADA, 1600);
+        assertThat(stopped).containsExactly(OF_ADA);
+        assertThat(guard.remainingBytes(ADA.owner())).isZero();
+        assertThat(guard.remainingBytes(BEN.owner())).isEqualTo(Long.MAX_VALUE);
+        write(ADA, -1600);
+        assertThat(guard.remainingBytes(ADA.owner())).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void a_user_may_start_one_session_to_clean_up_but_cannot_drain_the_reserve() throws InterruptedException {
+        write(ADA, 1600);
+        SessionId second = start(ADA, "d");
+        assertThat(stopped).containsExactly(OF_ADA);
+        write(ADA, 60);
+        SessionId third = start(ADA, "e");
+        assertThat(stopped).containsExactly(OF_ADA, second, third);
+    }
+
+    @Test
+    void an_upgraded_installation_only_gets_the_alert() throws InterruptedException {
+        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), Optional.empty(), () -> now);
+        guard.check();
+        write(ADA, 1600);
+        assertThat(accusations()).hasSize(1);
+        assertThat(guard.remainingBytes(ADA.owner())).isEqualTo(Long.MAX_VALUE);
+    }
+
+    private SessionId start(Place home, String letter) throws InterruptedException {
+        SessionId session = new SessionId(letter.repeat(16));
+        inUse.put(home, Set.of(session));
+        guard.check();
+        return session;
     }
 
     private void write(Place place, long size) throws InterruptedException {
