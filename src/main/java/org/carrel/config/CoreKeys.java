@@ -132,6 +132,11 @@ public final class CoreKeys {
             .changedIn(Defaults.V0_18, true)
             .scope(SettingScope.LOCAL)
             .help("Whether Carrel stops sessions that use up [the reserve of a disk](disk.md#the-reserve).");
+    static final Setting<Boolean> SESSIONS_PRIVATE_TMP = SESSIONS.declare("private-tmp", flag())
+            .byDefault(false)
+            .changedIn(Defaults.V0_18, true)
+            .scope(SettingScope.LOCAL)
+            .help("Whether each session has [its own `/tmp`](install.md#temporary-files).");
     static final Setting<Duration> SESSIONS_LOGS = SESSIONS.declare(
                     "logs", duration(Duration.ofMinutes(10), Duration.ofDays(3660)))
             .byDefault(SessionLogSettings.DEFAULT.keep())

@@ -168,12 +168,14 @@ public record Settings(
     /// @param sessionLogs the settings for the logs of ended sessions
     /// @param hasPrivatePorts whether sessions are kept from connecting to the ports of other users' sessions
     /// @param hasDiskGuard whether sessions that use up the reserve of a disk are stopped
+    /// @param hasPrivateTmp whether each session has its own `/tmp`
     public record Sessions(
             SystemAccountMapping accounts,
             Optional<String> pamService,
             SessionLogSettings sessionLogs,
             boolean hasPrivatePorts,
-            boolean hasDiskGuard) {}
+            boolean hasDiskGuard,
+            boolean hasPrivateTmp) {}
 
     /// How the server process stops, logs and sends email.
     /// @param drain how long a shutdown waits for requests in flight

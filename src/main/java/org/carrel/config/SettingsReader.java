@@ -103,6 +103,8 @@ public final class SettingsReader {
                 .orElse(CoreKeys.SESSIONS_PRIVATE_PORTS.defaultIn(defaults));
         boolean hasDiskGuard =
                 sessions.find(CoreKeys.SESSIONS_DISK_GUARD).orElse(CoreKeys.SESSIONS_DISK_GUARD.defaultIn(defaults));
+        boolean hasPrivateTmp =
+                sessions.find(CoreKeys.SESSIONS_PRIVATE_TMP).orElse(CoreKeys.SESSIONS_PRIVATE_TMP.defaultIn(defaults));
         sessions.rejectUnknownKeys();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty(CoreKeys.SIGN_IN);
@@ -134,7 +136,7 @@ public final class SettingsReader {
                         state,
                         runDirectory(top, base),
                         sharedHomes(homes, base)),
-                new Settings.Sessions(accounts, pamService, sessionLogs, hasPrivatePorts, hasDiskGuard),
+                new Settings.Sessions(accounts, pamService, sessionLogs, hasPrivatePorts, hasDiskGuard, hasPrivateTmp),
                 new Settings.Operations(
                         top.get(CoreKeys.DRAIN),
                         top.get(CoreKeys.UPGRADE_DRAIN),

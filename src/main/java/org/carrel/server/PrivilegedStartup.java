@@ -97,6 +97,7 @@ public final class PrivilegedStartup implements AutoCloseable {
                 .withAccounts(settings.sessions().accounts())
                 .withSlurm(settings.node().engine().equals(Optional.of("slurm")))
                 .withPrivatePorts(settings.sessions().hasPrivatePorts())
+                .withPrivateTmp(settings.sessions().hasPrivateTmp())
                 .withPamService(settings.sessions().pamService());
     }
 

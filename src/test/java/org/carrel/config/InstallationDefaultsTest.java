@@ -66,6 +66,12 @@ class InstallationDefaultsTest {
     }
 
     @Test
+    void only_new_installations_give_sessions_their_own_tmp() throws Exception {
+        assertThat(settings("").sessions().hasPrivateTmp()).isTrue();
+        assertThat(settings("defaults: 0.11").sessions().hasPrivateTmp()).isFalse();
+    }
+
+    @Test
     void the_settings_override_the_age_of_the_installation() throws Exception {
         assertThat(settings("defaults: 0.10").sessions().hasPrivatePorts()).isFalse();
         useStateDirectory();

@@ -151,6 +151,7 @@ class SettingsTest {
                                         Optional.empty(),
                                         SessionLogSettings.DEFAULT,
                                         true,
+                                        true,
                                         true),
                                 new Settings.Operations(
                                         Duration.ofSeconds(30), Duration.ofHours(1), LogFormat.PLAIN, Optional.empty()),
@@ -464,6 +465,7 @@ class SettingsTest {
                                         new SystemAccountMapping(Map.of("ada", "alovelace", "*", "*")),
                                         Optional.of("login"),
                                         new SessionLogSettings(Duration.ofDays(30), true),
+                                        true,
                                         true,
                                         true),
                                 new Settings.Operations(

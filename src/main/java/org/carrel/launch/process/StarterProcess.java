@@ -70,6 +70,7 @@ public final class StarterProcess implements AutoCloseable {
                 directories.rservers(),
                 directories.usesSlurm(),
                 directories.hasPrivatePorts(),
+                directories.hasPrivateTmp(),
                 uid,
                 gid);
         try {

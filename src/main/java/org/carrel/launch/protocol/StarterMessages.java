@@ -45,6 +45,7 @@ public final class StarterMessages {
             List<String> rservers,
             boolean usesSlurm,
             boolean hasPrivatePorts,
+            boolean hasPrivateTmp,
             int uid,
             int gid) {
         public Configuration {

@@ -504,6 +504,7 @@ public final class StarterWire {
             writeList(out, configuration.rservers(), StarterWire::write);
             out.writeBoolean(configuration.usesSlurm());
             out.writeBoolean(configuration.hasPrivatePorts());
+            out.writeBoolean(configuration.hasPrivateTmp());
             out.writeInt(configuration.uid());
             out.writeInt(configuration.gid());
         });
@@ -642,6 +643,7 @@ public final class StarterWire {
                 map(in),
                 text(in),
                 list(in, StarterWire::text),
+                readBoolean(in),
                 readBoolean(in),
                 readBoolean(in),
                 in.getInt(),

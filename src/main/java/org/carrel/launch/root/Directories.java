@@ -26,6 +26,7 @@ import org.carrel.domain.user.SystemAccountMapping;
 /// @param rservers the root-only sockets of already running RStudio Servers, at most `MAX_RSERVERS`
 /// @param usesSlurm whether the privileged starter may run Slurm commands for users
 /// @param hasPrivatePorts whether the privileged starter loads the firewall rules of `PrivatePorts`
+/// @param hasPrivateTmp whether sessions see their own temporary directory at `/tmp`; see `TmpfsMounts`
 public record Directories(
         Path sessions,
         Path homes,
@@ -35,7 +36,8 @@ public record Directories(
         Optional<String> pamService,
         List<String> rservers,
         boolean usesSlurm,
-        boolean hasPrivatePorts) {
+        boolean hasPrivatePorts,
+        boolean hasPrivateTmp) {
     static final int MAX_RSERVERS = 64;
     private static final Path DEFAULT_ENGINE_SOCKET = Path.of("/var/run/docker.sock");
 
@@ -62,6 +64,7 @@ public record Directories(
                 Optional.empty(),
                 List.of(),
                 false,
+                false,
                 false);
     }
 
@@ -71,31 +74,51 @@ public record Directories(
 
     public Directories withHomes(Path others) {
         return new Directories(
-                sessions, others, run, engine, accounts, pamService, rservers, usesSlurm, hasPrivatePorts);
+                sessions,
+                others,
+                run,
+                engine,
+                accounts,
+                pamService,
+                rservers,
+                usesSlurm,
+                hasPrivatePorts,
+                hasPrivateTmp);
     }
 
     public Directories withEngine(Path other) {
-        return new Directories(sessions, homes, run, other, accounts, pamService, rservers, usesSlurm, hasPrivatePorts);
+        return new Directories(
+                sessions, homes, run, other, accounts, pamService, rservers, usesSlurm, hasPrivatePorts, hasPrivateTmp);
     }
 
     public Directories withRservers(List<String> sockets) {
-        return new Directories(sessions, homes, run, engine, accounts, pamService, sockets, usesSlurm, hasPrivatePorts);
+        return new Directories(
+                sessions, homes, run, engine, accounts, pamService, sockets, usesSlurm, hasPrivatePorts, hasPrivateTmp);
     }
 
     public Directories withAccounts(SystemAccountMapping others) {
-        return new Directories(sessions, homes, run, engine, others, pamService, rservers, usesSlurm, hasPrivatePorts);
+        return new Directories(
+                sessions, homes, run, engine, others, pamService, rservers, usesSlurm, hasPrivatePorts, hasPrivateTmp);
     }
 
     public Directories withPamService(Optional<String> other) {
-        return new Directories(sessions, homes, run, engine, accounts, other, rservers, usesSlurm, hasPrivatePorts);
+        return new Directories(
+                sessions, homes, run, engine, accounts, other, rservers, usesSlurm, hasPrivatePorts, hasPrivateTmp);
     }
 
     public Directories withSlurm(boolean isUsed) {
-        return new Directories(sessions, homes, run, engine, accounts, pamService, rservers, isUsed, hasPrivatePorts);
+        return new Directories(
+                sessions, homes, run, engine, accounts, pamService, rservers, isUsed, hasPrivatePorts, hasPrivateTmp);
     }
 
     public Directories withPrivatePorts(boolean arePrivate) {
-        return new Directories(sessions, homes, run, engine, accounts, pamService, rservers, usesSlurm, arePrivate);
+        return new Directories(
+                sessions, homes, run, engine, accounts, pamService, rservers, usesSlurm, arePrivate, hasPrivateTmp);
+    }
+
+    public Directories withPrivateTmp(boolean isPrivate) {
+        return new Directories(
+                sessions, homes, run, engine, accounts, pamService, rservers, usesSlurm, hasPrivatePorts, isPrivate);
     }
 
     /// Creates a parent directory for the directories of sessions or users.

@@ -191,7 +191,7 @@ public final class LocalProcessControl implements ProcessControl {
 
     private List<String> mountPrefix(ProcessSpec job, SessionDirectory session, Account account, Path home)
             throws IOException, InterruptedException {
-        TmpfsMounts mounts = new TmpfsMounts(job, session, account.withHome(home));
+        TmpfsMounts mounts = new TmpfsMounts(job, session, account.withHome(home), directories.hasPrivateTmp());
         if (!hasSystemEntry(account, home)) return mounts.inside(names.prepare(session, account.withHome(home)));
         return mounts.isNeeded() ? mounts.inside(names.namespace()) : List.of();
     }

@@ -49,7 +49,8 @@ public final class StarterMain {
                 Optional.of(configuration.pamService()).filter(service -> !service.isEmpty()),
                 configuration.rservers(),
                 configuration.usesSlurm(),
-                configuration.hasPrivatePorts());
+                configuration.hasPrivatePorts(),
+                configuration.hasPrivateTmp());
         FileOwner gateway = new FileOwner(configuration.uid(), configuration.gid());
         Path uids = path(configuration.uids());
         Path socket = path(configuration.socket());

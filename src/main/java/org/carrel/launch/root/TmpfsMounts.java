@@ -6,13 +6,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.launch.ShellScript;
 import org.carrel.launch.protocol.ProcessSpec;
 import org.carrel.launch.root.SystemAccounts.Account;
 
 /// Keeps a capped session's files out of the machine's tmpfs mounts. Such files would outlive a kill, and keep using
 /// memory that is guaranteed to other sessions (docs/adr/0098).
 /// @param account the session's account, with the session's home
-record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account) {
+/// @param hasPrivateTmp whether `/tmp` is the session's `TMPDIR`, which is measured and removed (docs/adr/0140)
+record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account, boolean hasPrivateTmp) {
     private static final String OWN_SHARED_MEMORY = """
             options=$(findmnt --noheadings --first-only --output VFS-OPTIONS /dev/shm 2>/dev/null)
             mount -t tmpfs -o "${options:-rw},nosuid,nodev" shm /dev/shm 2>/dev/null
@@ -27,14 +29,14 @@ record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account) {
     private static final Pattern TMP_PATH = Pattern.compile("(^|[\\s=:'\"])/tmp(?![\\w.-])");
 
     boolean isNeeded() {
-        return getsOwnSharedMemory() || getsTmpOnDisk();
+        return getsOwnSharedMemory() || !tmpScript().isEmpty();
     }
 
     /// Returns a command prefix that enters a mount namespace and makes the mounts.
     /// @param namespace the prefix that creates the namespace. If it is empty, nothing is mounted.
     List<String> inside(List<String> namespace) {
         if (namespace.isEmpty() || !isNeeded()) return namespace;
-        String script = (getsOwnSharedMemory() ? OWN_SHARED_MEMORY : "") + (getsTmpOnDisk() ? TMP_ON_DISK : "");
+        String script = (getsOwnSharedMemory() ? OWN_SHARED_MEMORY : "") + tmpScript();
         List<String> prefix = new ArrayList<>(namespace);
         prefix.addAll(List.of("/bin/sh", "-c", script + "exec \"$@\"", "carrel-tmpfs"));
         return prefix;
@@ -47,11 +49,17 @@ record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account) {
         return limits.isCapped() && canExceedGuarantee && !hasDirectoryIn("/dev/shm");
     }
 
-    /// Sessions with a guarantee are included, so that they see the same files. A personal system account needs
-    /// the machine's `/tmp` for its Kerberos tickets.
-    private boolean getsTmpOnDisk() {
-        return job.limits().isCapped()
-                && Uids.isInCarrelRange(account.uid())
+    /// Root mounts no subdirectory of `TMPDIR`, because the user could replace it with a link.
+    /// Sessions with a guarantee get `TMP_ON_DISK` too, so that they see the same files.
+    private String tmpScript() {
+        if (!canReplaceTmp()) return "";
+        if (hasPrivateTmp) return "mount --bind " + ShellScript.quote(session.tmp().toString()) + " /tmp 2>/dev/null\n";
+        return job.limits().isCapped() ? TMP_ON_DISK : "";
+    }
+
+    /// A personal system account needs the machine's `/tmp` for its Kerberos tickets.
+    private boolean canReplaceTmp() {
+        return Uids.isInCarrelRange(account.uid())
                 && !hasDirectoryIn("/tmp")
                 && Stream.concat(job.argv().stream(), job.environment().values().stream())
                         .noneMatch(TMP_PATH.asPredicate());

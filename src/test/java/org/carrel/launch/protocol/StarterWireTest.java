@@ -199,6 +199,7 @@ class StarterWireTest {
                 List.of("/v"),
                 true,
                 false,
+                true,
                 69_999,
                 69_998);
         ByteArrayOutputStream pipe = new ByteArrayOutputStream();

@@ -52,6 +52,7 @@ class TmpfsMountsTest {
     private final List<SessionId> sessions = new ArrayList<>();
     private Cgroups cgroups;
     private Process machine;
+    private boolean hasPrivateTmp;
 
     @BeforeEach
     void startMachine() throws IOException {
@@ -89,6 +90,14 @@ class TmpfsMountsTest {
         assertThat(run(ResourceLimits.NONE.underCap(CAP, LIMIT), "ls /dev/shm")).isEmpty();
     }
 
+    @Test
+    void a_private_tmp_is_the_temporary_directory_of_one_session() throws Exception {
+        hasPrivateTmp = true;
+        assertThat(run(UNCAPPED, "touch /tmp/own && ls \"$TMPDIR\"")).isEqualTo("own");
+        assertThat(run(BY_USE, "ls /tmp")).isEmpty();
+        assertThat(run(BY_USE, "ls /tmp", "--socket=/tmp/s")).isEqualTo("machine");
+    }
+
     /// Runs a session to its end, and returns its log.
     private String run(ResourceLimits limits, String script, String... arguments) throws Exception {
         SessionId id = LauncherContract.newId();
@@ -100,7 +109,7 @@ class TmpfsMountsTest {
         argv.addAll(List.of(arguments));
         var job = new ProcessSpec(
                 id, new UserId("ada"), argv, Map.of(), "", Map.of(), limits, false, false, Optional.empty());
-        List<String> mounts = new TmpfsMounts(job, directory, account)
+        List<String> mounts = new TmpfsMounts(job, directory, account, hasPrivateTmp)
                 .inside(List.of("nsenter", "--mount", "--target=" + machine.pid(), "unshare", "--mount"));
         Cgroups.Enrollment enrollment = cgroups.create(id, limits, temporary);
         SessionLeader leader = new Spawn(job, directory, account, true, mounts, Optional.empty(), enrollment, List.of())
