@@ -152,8 +152,7 @@ class OpenApiTest {
                         Boolean.compare(a.method().equals("DELETE"), b.method().equals("DELETE")))
                 .toList();
         for (Route route : routes) {
-            if (route.id().equals("previewHandOver")) return ApiProtocol.USERS + "/former/hand-over";
-        if (route.id().equals("getJob"))
+            if (route.id().equals("getJob"))
                 job = fixture.agent.startJob("root").value();
             if (route.id().equals("startCustomRun")) fixture.schedules.finishRun();
             Optional<TestRequest> ofAssignment = fixture.assignments.sampleRequest(route);
@@ -304,6 +303,7 @@ class OpenApiTest {
                     };
         if (route.path().text().contains("/me/secret"))
             return route.path().text().replaceAll("\\{\\w+}", "faithful");
+        if (route.id().equals("previewHandOver")) return ApiProtocol.USERS + "/former/hand-over";
         if (route.id().equals("getJob")) return ApiProtocol.JOBS + "/" + job;
         if (route.id().equals("getWrittenFiles")) return ApiProtocol.APPS + "/faithful/written-files/n1/" + session;
         boolean pool = route.path().text().startsWith(PoolResources.POOLS);

@@ -290,12 +290,10 @@ class AssignmentsTest extends AssignmentSteps {
                     store,
                     course,
                     new HomeInspector(real.files(), real.users, () -> HomeLocations.EMPTY, (_, _) -> List.of()));
-            new StaffFolders(
-                            storage,
-                            new CourseFileSync(storage, course.clock),
-                            new BaselineReader(storage),
-                            course.clock)
-                    .saveHandout(definition, "~/week1/");
+            var baselines = new BaselineReader(storage);
+            var guard = new DisclosureGuard(storage, new PersonalFiles(storage, baselines));
+            new StaffFolders(storage, new CourseFileSync(storage, course.clock), baselines, guard, course.clock)
+                    .saveHandout(definition, "~/week1/", null);
             new Handouts(storage, course.clock)
                     .run(store.change(Assignment.of(definition, null, new NodeName("n1")), (it, _) -> it));
             assertThat(target.toFile().list()).containsExactlyInAnyOrder("a.R", "b.R");
