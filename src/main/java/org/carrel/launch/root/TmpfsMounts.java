@@ -53,7 +53,8 @@ record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account, b
     /// Sessions with a guarantee get `TMP_ON_DISK` too, so that they see the same files.
     private String tmpScript() {
         if (!canReplaceTmp()) return "";
-        if (hasPrivateTmp) return "mount --bind " + ShellScript.quote(session.tmp().toString()) + " /tmp 2>/dev/null\n";
+        if (hasPrivateTmp)
+            return "mount --bind " + ShellScript.quote(session.tmp().toString()) + " /tmp 2>/dev/null\n";
         return job.limits().isCapped() ? TMP_ON_DISK : "";
     }
 

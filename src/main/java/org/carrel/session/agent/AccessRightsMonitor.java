@@ -109,7 +109,8 @@ final class AccessRightsMonitor {
         if (!(session.owner() instanceof UserId owner) || session.state() instanceof SessionState.Draining) return;
         if (users.isOwnerGone(session)) return;
         for (Participant guest : session.sharing().participants())
-            if (guest.account().filter(it -> users.isGuestGone(guest.user(), it)).isPresent())
-                sharing.change(session.id(), owner, new SharingChange.Dismiss(guest.user()));
+            if (guest.account()
+                    .filter(it -> users.isGuestGone(guest.user(), it))
+                    .isPresent()) sharing.change(session.id(), owner, new SharingChange.Dismiss(guest.user()));
     }
 }

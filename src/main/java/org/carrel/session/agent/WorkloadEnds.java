@@ -50,7 +50,8 @@ record WorkloadEnds(AgentContext agentContext) {
                 .recordOf(id)
                 .flatMap(record -> record.chosen()
                         .job()
-                        .filter(job -> !agentContext.now().isBefore(record.since().plus(job.timeLimit()))))
+                        .filter(job ->
+                                !agentContext.now().isBefore(record.since().plus(job.timeLimit()))))
                 .filter(_ -> JobPlan.reportsTimeLimit(agentContext.lastLines(id)))
                 .map(job -> End.Idle.because(job.timeLimitMessage()));
     }

@@ -70,8 +70,8 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
                 known, files.stream().flatMap(it -> it.contents().stream()).collect(Collectors.toSet()));
         Set<String> names = studentNames(course, known);
         List<OutgoingFile> personal = files.stream()
-                .filter(it -> discloses(
-                        it, folder, recipientsOf.apply(it.path()).orElseThrow(), found.owners(), names))
+                .filter(it ->
+                        discloses(it, folder, recipientsOf.apply(it.path()).orElseThrow(), found.owners(), names))
                 .toList();
         if (!personal.isEmpty()) {
             String code = codeOf(personal);

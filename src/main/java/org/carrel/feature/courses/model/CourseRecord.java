@@ -111,9 +111,7 @@ public record CourseRecord(
         CourseRecord next = new CourseRecord(
                 above.setAt(now, title, course.title(), by),
                 above.setAt(now, groups, course.groups(), by),
-                removed.isEmpty()
-                        ? above.setAt(now, apps, course.apps(), by)
-                        : apps.revokeAt(now, course.apps(), by),
+                removed.isEmpty() ? above.setAt(now, apps, course.apps(), by) : apps.revokeAt(now, course.apps(), by),
                 allowed,
                 above.setAt(now, people, course.people(), by),
                 above.setAt(now, times, Times.of(course.schedule()), by),

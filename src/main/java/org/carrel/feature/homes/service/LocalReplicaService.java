@@ -184,7 +184,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     }
 
     private Optional<String> prepareReplica(Offer offer, NodeName sender) throws IOException {
-        Optional<Replica> other = stored.ofFormerHome(offer.user()).filter(it -> !it.home().equals(sender));
+        Optional<Replica> other =
+                stored.ofFormerHome(offer.user()).filter(it -> !it.home().equals(sender));
         // Two former homes would otherwise displace each other at every update.
         if (offer.label().isOfFormerHome() && other.isPresent())
             return Optional.of("the node already stores a replica of another former home directory of this user");

@@ -107,7 +107,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
         this.recovery = new HomeRecovery(homes, localReplicas, survey, me, views, nodes);
         this.updates = new ReplicaUpdates(homes, copies, unflushed, sender, survey, limits.interval(), nodes, time);
         this.formerUpdates = new FormerHomeUpdates(homes, copies, sender, updates.queue(), limits.interval(), nodes);
-        this.formerHomeTimeout = limits.interval().multipliedBy(FORMER_HOME_INTERVALS).plus(REBOOT_TIME);
+        this.formerHomeTimeout =
+                limits.interval().multipliedBy(FORMER_HOME_INTERVALS).plus(REBOOT_TIME);
         this.rounds = Loop.every("replicas", interval(limits), this::runRound).onPlatformThread();
         homes.gate().checkWith(new Checker());
     }

@@ -176,8 +176,9 @@ final class StoredReplicas {
     void retireReturned(Owner user, HomeLabel returned) throws IOException, InterruptedException {
         Optional<Lineage> replica = ofFormerHome(user).flatMap(it -> it.label().lineage());
         if (replica.isEmpty() || returned.transfer().isPresent()) return;
-        if (returned.lineage().filter(it -> it.asFormerHome().includes(replica.orElseThrow())).isPresent())
-            retire(user);
+        if (returned.lineage()
+                .filter(it -> it.asFormerHome().includes(replica.orElseThrow()))
+                .isPresent()) retire(user);
     }
 
     /// Sets aside each replica of a former home that was not updated within the timeout. Its node may have lost

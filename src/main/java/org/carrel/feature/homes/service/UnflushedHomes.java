@@ -100,8 +100,10 @@ public final class UnflushedHomes {
     }
 
     private void write(Owner user, Mark mark) throws IOException {
-        String text = String.join("\n", boot, mark.flushed().text(), mark.latest().text()) + "\n";
-        if (Files.notExists(directory)) AtomicFile.sync(Files.createDirectories(directory).resolve(".."));
+        String text =
+                String.join("\n", boot, mark.flushed().text(), mark.latest().text()) + "\n";
+        if (Files.notExists(directory))
+            AtomicFile.sync(Files.createDirectories(directory).resolve(".."));
         AtomicFile.replace(directory.resolve(user.value()), text.getBytes(StandardCharsets.UTF_8));
         marks.put(user, mark);
     }

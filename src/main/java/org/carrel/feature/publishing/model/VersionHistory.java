@@ -49,7 +49,9 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
 
     /// Returns whether this deployment determines the live version.
     public boolean isLive(Deployment deployment) {
-        return lastActivations(deployments).stream().limit(1).anyMatch(it -> it.id().equals(deployment.id()));
+        return lastActivations(deployments).stream()
+                .limit(1)
+                .anyMatch(it -> it.id().equals(deployment.id()));
     }
 
     public Optional<AppVersion> previousLive() {

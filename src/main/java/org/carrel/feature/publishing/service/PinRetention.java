@@ -1,8 +1,8 @@
 package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
-import java.util.List;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;

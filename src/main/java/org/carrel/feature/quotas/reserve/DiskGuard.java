@@ -161,7 +161,9 @@ final class DiskGuard implements AlertSource {
             for (int i = 0; i < all.size(); i++) {
                 Future<Long> result = results.get(i);
                 if (result.state() == Future.State.SUCCESS) sizes.put(all.get(i), result.resultNow());
-                else log.debug("could not measure a directory path={}", all.get(i).directory());
+                else
+                    log.debug(
+                            "could not measure a directory path={}", all.get(i).directory());
             }
             return sizes;
         } finally {
@@ -195,8 +197,8 @@ final class DiskGuard implements AlertSource {
         return last.stream()
                 .flatMap(survey -> survey.sizes().entrySet().stream())
                 .max(Map.Entry.comparingByValue())
-                .map(it -> it.getKey().directory() + " (" + it.getKey().owner() + ", "
-                        + Formatting.bytes(it.getValue()) + ")")
+                .map(it -> it.getKey().directory() + " (" + it.getKey().owner() + ", " + Formatting.bytes(it.getValue())
+                        + ")")
                 .orElse("-");
     }
 }

@@ -264,7 +264,8 @@ class FileManagerTest {
         Path outside = Files.createSymbolicLink(home.resolve("work/python"), Path.of("/nowhere/python3"));
         var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
         fixture.files().delete(ada, new HomePath("work"));
-        for (int i = 0; i < 2; i++) assertThat(skipped(restore("work", version))).isEmpty();
+        for (int i = 0; i < 2; i++)
+            assertThat(skipped(restore("work", version))).isEmpty();
         assertThat(link).isSymbolicLink().hasContent("rows");
         assertThat(Files.readSymbolicLink(outside)).hasToString("/nowhere/python3");
     }

@@ -160,7 +160,9 @@ class ReplicationTest {
             lab.replicate(n1);
             lab.settle();
         }
-        assertThat(second.replica()).as("the former home's replica cannot replace the home").isEmpty();
+        assertThat(second.replica())
+                .as("the former home's replica cannot replace the home")
+                .isEmpty();
         assertThat(lab.filesOf(ADA)).containsExactly("note=first");
 
         n1 = n1.replaceDisk();

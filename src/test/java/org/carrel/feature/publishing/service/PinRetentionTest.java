@@ -185,7 +185,8 @@ class PinRetentionTest {
         lab.clock.advance(Duration.ofMinutes(1));
         List<Integer> corrections = new ArrayList<>();
         for (int i = 0; i < 3; i++)
-            corrections.add(deploy(lab.node(2).publishing, pin, "corrected " + i).id());
+            corrections.add(
+                    deploy(lab.node(2).publishing, pin, "corrected " + i).id());
         // The gateways may still be doing this in the background.
         lab.node(1).pinRetention.update(pin, new NodeName("n1"));
         lab.node(2).pinRetention.update(pin, new NodeName("n2"));
