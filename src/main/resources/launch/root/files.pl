@@ -25,12 +25,8 @@ my %REASONS = (
 );
 
 my ($access, %roots) = @ARGV;
-# The path . stands for the first working directory, even after that directory has been renamed.
-my $first_folder;
-for my $path (grep { $_ eq '.' } values %roots) {
-  sysopen($first_folder, '/proc/self/cwd', $O_PATH) or die "could not open the working directory: $!\n";
-  $path = path_of($first_folder);
-}
+my $replica;
+hold_replica() if $access =~ /\A(?:REPLICA|SNAPSHOT|VERSIONS)\z/;
 my ($root) = values %roots;
 my $is_group_folder = $ENV{GROUP_FOLDER};
 my ($last_progress, $remaining_bytes, $temporary_name, $temporary_folder) = (time);
@@ -84,6 +80,19 @@ sub open_folder {
 sub enter {
   my $folder = open_folder($_[0]) or return;
   return chdir $folder;
+}
+
+# An update can rename the replica to a snapshot at any time (ReplicaDirectory), so the worker keeps it open.
+sub hold_replica {
+  for my $time (keys %roots) {
+    my ($parent) = $roots{$time} =~ m{\A(.*)/(?:files|complete)\z}s or next;
+    # Between the two renames of an update, the replica has the name `complete`.
+    $replica ||= open_folder("$parent/$_") for qw(files complete files);
+    # If this link leads nowhere yet, the replica of that time had not been renamed when it was opened.
+    my $former = "$parent/former/$time";
+    if ($access ne 'REPLICA' && -d $former) { $roots{$time} = $former }
+    elsif ($replica) { $roots{$time} = path_of($replica) }
+  }
 }
 
 # A new name survives a power cut only after its folder has been flushed.

@@ -4,14 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.base.Threads;
 import org.carrel.launch.storage.FileWorkers;
@@ -39,21 +37,10 @@ final class FileWorkerProcess {
             throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("/bin/sh", "-c", LAUNCH_SCRIPT, "carrel-files", script(), access.name()));
-        // An update renames the replica at any time. As its working directory, the worker keeps the same files.
-        Optional<Path> replica = roots.values().stream()
-                .filter(it -> !access.usesHome() && it.endsWith(ReplicaDirectory.CURRENT) && Files.isExecutable(it))
-                .findAny();
         roots.forEach((time, root) -> command.addAll(List.of(
-                Long.toString(time.toEpochMilli()),
-                replica.equals(Optional.of(root)) ? "." : root.toAbsolutePath().toString())));
+                Long.toString(time.toEpochMilli()), root.toAbsolutePath().toString())));
         Map<String, String> environment = Map.of("LC_ALL", "C", "GROUP_FOLDER", folderGid.isPresent() ? "1" : "0");
-        return new FileWorkerProcess(
-                UserProgram.start(replica.orElse(Path.of("/")), uid, folderGid, command, environment, _ -> {}));
-    }
-
-    /// Ends a worker that has not been connected yet.
-    void discard() {
-        program.close();
+        return new FileWorkerProcess(UserProgram.start(uid, folderGid, command, environment, _ -> {}));
     }
 
     private static String script() throws IOException {

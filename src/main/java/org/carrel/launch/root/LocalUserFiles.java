@@ -53,7 +53,6 @@ public final class LocalUserFiles implements UserFiles {
 
     /// The path that is reported as unresponsive when an account lookup hangs.
     private static final Path NAME_SERVICES = Path.of("/etc/nsswitch.conf");
-    private static final int MAX_WORKER_STARTS = 5;
 
     private final Directories directories;
     private final Optional<Uids> uids;
@@ -433,34 +432,13 @@ public final class LocalUserFiles implements UserFiles {
             throw new IOException("too many file operations are waiting for the disk");
         FileWorkerProcess worker;
         try {
-            worker = job.access().usesHome()
-                    ? FileWorkerProcess.start(uid, folderGid, job.access(), roots)
-                    : startInVersions(job, uid, roots);
+            worker = FileWorkerProcess.start(uid, folderGid, job.access(), roots);
         } catch (IOException | RuntimeException failed) {
             workers.release(user);
             throw failed;
         }
         worker.relay(from, to, () -> workers.release(user));
         return true;
-    }
-
-    /// Starts the worker again if an update has replaced the replica meanwhile, because its times are outdated.
-    private FileWorkerProcess startInVersions(FileWorkers.Job job, OptionalInt uid, Map<Instant, Path> found)
-            throws IOException {
-        Map<Instant, Path> roots = found;
-        for (int attempt = 0; attempt < MAX_WORKER_STARTS && !roots.isEmpty(); attempt++) {
-            FileWorkerProcess worker = FileWorkerProcess.start(uid, OptionalInt.empty(), job.access(), roots);
-            boolean isUnchanged = false;
-            try {
-                Map<Instant, Path> latest = timed(homes.pathOf(job.user()), () -> versionsFor(job));
-                isUnchanged = latest.equals(roots);
-                if (isUnchanged) return worker;
-                roots = latest;
-            } finally {
-                if (!isUnchanged) worker.discard();
-            }
-        }
-        throw new IOException("the earlier versions are being updated; try again in a moment");
     }
 
     private Map<Instant, Path> folderFor(FileWorkers.Job job, GroupFolder folder)

@@ -31,7 +31,7 @@ import org.carrel.domain.user.Owner;
 /// |---|---|
 /// | `files` | the replica |
 /// | `snapshots/<time>` | the replica as it was until that time; unchanged files are hard links |
-/// | `former/<time>` | a link to the snapshot that was the replica of that time |
+/// | `former/<milliseconds>` | a link to the snapshot that was the replica of that time |
 /// | `incoming` | a transfer in progress |
 /// | `complete` | a finished transfer that is about to become `files` |
 /// | `returned` | files that are on their way into the user's home on this node |
@@ -92,15 +92,18 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         Directories.create(root.resolve("snapshots"), separateUids);
         Instant time = now;
         while (Files.exists(snapshot(time))) time = time.plusMillis(1);
-        if (replicaTime.isPresent()) linkFormerReplica(listedTime(replicaTime.get(), snapshots()), snapshot(time));
+        if (replicaTime.isPresent()) linkFormerReplica(listedTime(replicaTime.get(), snapshots()), time);
         Files.move(files, snapshot(time), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private void linkFormerReplica(Instant listedTime, Path snapshot) {
+    /// The link must exist before the replica is renamed, because a worker may be about to open the replica.
+    private void linkFormerReplica(Instant listedTime, Instant snapshotTime) {
+        // If a clock was set back, the next replica is listed with the same time, and must not be hidden.
+        if (snapshotTime.toEpochMilli() <= listedTime.toEpochMilli()) return;
         try {
             Path folder = root.resolve(FORMER);
             Directories.create(folder, separateUids);
-            Files.createSymbolicLink(formerReplica(listedTime), folder.relativize(snapshot));
+            Files.createSymbolicLink(formerReplica(listedTime), folder.relativize(snapshot(snapshotTime)));
         } catch (IOException _) {
             // A full disk must not stop the update. The version can still be listed again, with its new time.
         }
@@ -158,7 +161,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     }
 
     private Path formerReplica(Instant time) {
-        return root.resolve(FORMER).resolve(HomesDirectory.TIME.format(time));
+        return root.resolve(FORMER).resolve(Long.toString(time.toEpochMilli()));
     }
 
     private Path snapshot(Instant time) {

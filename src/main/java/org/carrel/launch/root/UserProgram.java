@@ -69,21 +69,7 @@ final class UserProgram implements AutoCloseable {
             Map<String, String> environment,
             Consumer<String> errorLines)
             throws IOException {
-        return start(Path.of("/"), uid, folderGid, program, environment, errorLines);
-    }
-
-    /// @param directory the working directory, in whose path users must not be able to replace a name. The
-    ///     program has entered the directory when this method returns
-    static UserProgram start(
-            Path directory,
-            OptionalInt uid,
-            OptionalInt folderGid,
-            List<String> program,
-            Map<String, String> environment,
-            Consumer<String> errorLines)
-            throws IOException {
         Process process = describe(uid, folderGid, program)
-                .directory(directory)
                 .environment(all -> all.putAll(environment))
                 .input(Redirect.PIPE)
                 .start();

@@ -259,6 +259,18 @@ class FileManagerTest {
     }
 
     @Test
+    void a_worker_that_starts_just_after_an_update_reads_the_former_replica() throws Exception {
+        Path file = write("a.R", "newer");
+        Instant time = fixture.snapshot("ada");
+        // The node still lists the replica with this time, as it does just before an update.
+        Path former = Files.createDirectories(home.resolveSibling(".replica.ada/former/" + time.toEpochMilli()));
+        Files.writeString(former.resolve("a.R"), "listed");
+        Files.delete(file);
+        restore("a.R", new FileSource.Snapshot(new NodeName("n1"), time));
+        assertThat(file).hasContent("listed");
+    }
+
+    @Test
     void a_restored_folder_has_its_links() throws Exception {
         Path link = Files.createSymbolicLink(write("work/v2.csv", "rows").resolveSibling("rows"), Path.of("v2.csv"));
         Path outside = Files.createSymbolicLink(home.resolve("work/python"), Path.of("/nowhere/python3"));
