@@ -157,7 +157,10 @@ public final class ClusterFileManager implements FileManager {
         FileEntries link = () -> Optional.ofNullable(unsent.poll());
         AccountFiles.Added added =
                 homes.addTree(account, TreeWriter.Mode.RESTORE, path.parent(), link, new SkippedEntries());
-        if (added.files() == 0 && added.skippedCount() == 0) throw new FileFailure(Reason.EXISTS);
+        // A node of 0.17.0 cannot restore a link.
+        if (added.skipped().stream().anyMatch(it -> it.cause() == AccountFiles.Skipped.Cause.LINK))
+            throw new FileFailure(Reason.WRONG_TYPE);
+        if (added.files() == 0) throw new FileFailure(Reason.EXISTS);
         return added;
     }
 

@@ -291,6 +291,9 @@ class FileManagerTest {
         restore("rows", version);
         assertThat(link).isSymbolicLink().hasContent("rows");
         assertThatThrownBy(() -> restore("rows", version)).isInstanceOf(FileFailure.class);
+        Files.delete(link);
+        Files.writeString(link, "now a file");
+        assertThatThrownBy(() -> restore("rows", version)).hasMessageContaining("already exists");
     }
 
     @Test
