@@ -92,7 +92,7 @@ final class StudentFolder {
             zip.addFolder(prefix, time);
             work = addTree(zip, prefix, tree);
         }
-        leftOut.addAll(work.leftOut());
+        noteLeftOut("", work);
         if (work.hasSkippedPackages() && !hasFailed) addLibraries(zip);
         if (remarks.isEmpty()) outcome = WorkReceipt.COMPLETE;
         if (lateCount > 0)
@@ -145,7 +145,7 @@ final class StudentFolder {
             if (opened.isEmpty()) return;
             int before = fileCount + remarks.size();
             try (FileTree tree = opened.get()) {
-                addTree(zip, prefix, tree);
+                noteLeftOut(prefix, addTree(zip, prefix, tree));
             }
             // Often only hidden files differ, such as an editor's history.
             if (fileCount + remarks.size() == before) continue;
@@ -154,6 +154,12 @@ final class StudentFolder {
                 noteFailover("the home has moved, and other versions of files are in " + prefix);
             else remarks.add("other versions of files, of unknown origin, are in " + prefix);
         }
+    }
+
+    private void noteLeftOut(String prefix, SelectedEntries entries) {
+        for (String name : entries.leftOut())
+            if (leftOut.size() < MAX_NAMES) leftOut.add(prefix + name);
+            else if (leftOut.size() == MAX_NAMES) leftOut.add("…");
     }
 
     private <T> Optional<T> inspect(Callable<T> step) {

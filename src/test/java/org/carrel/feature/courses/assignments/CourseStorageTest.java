@@ -251,7 +251,9 @@ class CourseStorageTest extends AssignmentSteps {
         files.put("s1/" + RETURNED + " (2)" + folder + ".Rhistory", "hidden");
         advance(HOUR);
         assertThat(archive()).hasSize(3).containsEntry("recovered/s1/" + RETURNED + "/task.R", "solved");
-        assertThat(archive().get("summary.csv")).containsOnlyOnce("recovered/");
+        assertThat(archive().get("summary.csv"))
+                .containsOnlyOnce("are in recovered/")
+                .contains("recovered/s1/" + RETURNED + " (2)/.Rhistory");
         assertThat(seenBy("s1").findValuesAsText("afterFailover")).containsExactly("true");
     }
 
