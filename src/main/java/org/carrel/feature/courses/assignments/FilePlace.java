@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.carrel.domain.Excerpts;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileEntries;
@@ -57,7 +58,7 @@ record FilePlace(AccountId account, HomePath path, FileSource source) {
             AccountFiles.Added added = files.addTree(to, target, entries);
             requireComplete(added, entries);
             Optional<String> unreadable = entries.firstUnreadable();
-            if (unreadable.isPresent()) throw notCopied(unreadable.get(), "it is unreadable");
+            if (unreadable.isPresent()) throw unreadable(unreadable.get());
             return added;
         }
     }
@@ -77,24 +78,38 @@ record FilePlace(AccountId account, HomePath path, FileSource source) {
                 return Optional.empty();
             });
             requireComplete(added, entries);
-            if (!unsent.isEmpty()) throw notCopied(unsent.firstKey(), "it is missing or unreadable");
+            if (!unsent.isEmpty()) throw unreadable(unsent.firstKey());
         }
     }
 
     private void requireComplete(AccountFiles.Added added, SelectedEntries entries) throws FileFailure {
-        if (entries.isOverLimit()) throw notCopied(path.value(), "it has grown beyond the limits");
-        if (added.skippedCount() > 0)
-            throw notCopied(
-                    added.skipped().isEmpty()
-                            ? path.value()
-                            : added.skipped().getFirst().name(),
-                    "an item of another type is in its place; rename that item");
+        if (entries.isOverLimit())
+            throw notCopied(Message.of(
+                    "work.copy-too-large",
+                    "could not copy {path}, because it has grown beyond the limits",
+                    excerpt(path.value())));
+        if (added.skippedCount() == 0) return;
+        String name = added.skipped().stream()
+                .map(AccountFiles.Skipped::name)
+                .findFirst()
+                .orElse(path.value());
+        throw notCopied(Message.of(
+                "work.copy-blocked",
+                "could not copy {path}, because an item of another type is in its place; rename that item",
+                excerpt(name)));
     }
 
-    private static FileFailure notCopied(String name, String reason) {
-        return new FileFailure(
-                FileFailure.Reason.WRONG_TYPE,
-                "could not copy " + Excerpts.printable(name, MAX_NAME_CHARS) + ", because " + reason);
+    private static FileFailure unreadable(String name) {
+        return notCopied(Message.of(
+                "work.copy-unreadable", "could not copy {path}, because it is missing or unreadable", excerpt(name)));
+    }
+
+    private static FileFailure notCopied(Message message) {
+        return new FileFailure(FileFailure.Reason.WRONG_TYPE, message);
+    }
+
+    private static String excerpt(String name) {
+        return Excerpts.printable(name, MAX_NAME_CHARS);
     }
 
     private static FileEntries.Item renamed(FileEntries.Item item, HomePath name) {
