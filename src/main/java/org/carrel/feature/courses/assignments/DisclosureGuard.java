@@ -69,14 +69,22 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
         PersonalFiles.Found found = personalFiles.find(
                 known, files.stream().flatMap(it -> it.contents().stream()).collect(Collectors.toSet()));
         Set<String> names = studentNames(course, known);
-        List<OutgoingFile> personal = files.stream()
-                .filter(it ->
-                        discloses(it, folder, recipientsOf.apply(it.path()).orElseThrow(), found.owners(), names))
-                .toList();
-        if (!personal.isEmpty()) {
-            String code = codeOf(personal);
-            if (!code.equals(confirmation)) throw new Unconfirmed(400, describe(personal, code));
-        } else if (!found.unread().isEmpty() && !codeOf(files).equals(confirmation))
+        List<OutgoingFile> personal = new ArrayList<>();
+        boolean hasOnlyOwnFiles = true;
+        for (OutgoingFile file : files) {
+            Recipients recipients = recipientsOf.apply(file.path()).orElseThrow();
+            // Work can always return to its author, whatever it contains.
+            if (belongsTo(recipients, found.owners().getOrDefault(file.hash(), Set.of()))) continue;
+            hasOnlyOwnFiles = false;
+            if (discloses(file, folder, recipients, found.owners(), names)) personal.add(file);
+        }
+        // The second code is given out after the first, and confirms no match that is found later.
+        String listedCode = codeOf(contentsOf(personal));
+        String uncomparedCode = codeOf(contentsOf(personal) + contentsOf(files));
+        if (hasOnlyOwnFiles || uncomparedCode.equals(confirmation)) return;
+        if (!personal.isEmpty() && !listedCode.equals(confirmation))
+            throw new Unconfirmed(400, describe(personal, listedCode));
+        if (!found.unread().isEmpty())
             throw new Unconfirmed(
                     409,
                     Message.of(
@@ -84,7 +92,7 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
                             "could not read {path} to check that the files contain no student's work; try again"
                                     + " later, or confirm the files with the code {code}",
                             found.unread().getFirst().path().value(),
-                            codeOf(files)));
+                            uncomparedCode));
     }
 
     private List<OutgoingFile> scan(
@@ -144,18 +152,18 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
             Map<Long, Set<AccountId>> owners,
             Set<String> studentNames) {
         if (file.hasSummary()) return true;
-        boolean isOwn = false;
         for (long content : file.contents()) {
             Set<AccountId> students = owners.get(content);
-            if (students == null) continue;
-            if (!(recipients instanceof Recipients.Only(var members))
-                    || !members.stream().allMatch(it -> students.contains(it.account()))) return true;
-            isOwn = true;
+            if (students != null && !belongsTo(recipients, students)) return true;
         }
         // Marked work matches nothing until it has been returned, so only its folder's name can reveal it.
-        return !isOwn
-                && Stream.of((folder.path().value() + "/" + file.path()).split("/"))
-                        .anyMatch(name -> studentNames.contains(name) && !isOnlyFor(name, recipients));
+        return Stream.of((folder.path().value() + "/" + file.path()).split("/"))
+                .anyMatch(name -> studentNames.contains(name) && !isOnlyFor(name, recipients));
+    }
+
+    private static boolean belongsTo(Recipients recipients, Set<AccountId> owners) {
+        return recipients instanceof Recipients.Only(var members)
+                && members.stream().allMatch(it -> owners.contains(it.account()));
     }
 
     private static boolean isOnlyFor(String name, Recipients recipients) {
@@ -163,12 +171,16 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
                 && members.stream().allMatch(it -> it.user().externalName().equals(name));
     }
 
-    /// The code depends on the contents, so it does not confirm a file that is added or changed later.
-    private static String codeOf(List<OutgoingFile> files) {
+    /// A code depends on the contents, so it does not confirm a file that is added or changed later.
+    private static String codeOf(String contents) {
+        return HexFormat.of().formatHex(Digests.sha256(contents), 0, CODE_BYTES);
+    }
+
+    private static String contentsOf(List<OutgoingFile> files) {
         Map<String, List<Long>> contents = new TreeMap<>();
         files.forEach(
                 it -> contents.put(it.path(), it.contents().stream().sorted().toList()));
-        return HexFormat.of().formatHex(Digests.sha256(contents.toString()), 0, CODE_BYTES);
+        return contents.toString();
     }
 
     private static Message describe(List<OutgoingFile> files, String code) {

@@ -17,9 +17,10 @@ import org.carrel.base.BulkInputStream;
 import org.carrel.base.Digests;
 
 /// The content of a file that students are about to get.
+/// @param hash the hash of the whole file
 /// @param contents the hashes of the file and, for a ZIP archive, of the files in it
 /// @param hasSummary whether the file is or contains the summary of a collection
-record OutgoingFile(String path, Set<Long> contents, boolean hasSummary) {
+record OutgoingFile(String path, long hash, Set<Long> contents, boolean hasSummary) {
     /// Reads the files of one folder, which share one limit on what is unpacked.
     static final class Scanner {
         private static final String ZIP_START = "PK\3\4";
@@ -39,11 +40,11 @@ record OutgoingFile(String path, Set<Long> contents, boolean hasSummary) {
         OutgoingFile scan(String path, InputStream content) throws IOException {
             contents.clear();
             hasSummary = false;
-            add(content, 0);
-            return new OutgoingFile(path, Set.copyOf(contents), hasSummary);
+            long hash = add(content, 0);
+            return new OutgoingFile(path, hash, Set.copyOf(contents), hasSummary);
         }
 
-        private void add(InputStream content, int depth) throws IOException {
+        private long add(InputStream content, int depth) throws IOException {
             MessageDigest digest = Digests.sha256();
             InputStream in = new BufferedInputStream(new DigestInputStream(content, digest));
             in.mark(START_BYTES);
@@ -52,7 +53,9 @@ record OutgoingFile(String path, Set<Long> contents, boolean hasSummary) {
             hasSummary |= start.contains(SUMMARY_START);
             if (start.startsWith(ZIP_START) && depth < MAX_DEPTH) addEntries(in, depth + 1);
             in.transferTo(OutputStream.nullOutputStream());
-            contents.add(ByteBuffer.wrap(digest.digest()).getLong());
+            long hash = ByteBuffer.wrap(digest.digest()).getLong();
+            contents.add(hash);
+            return hash;
         }
 
         private void addEntries(InputStream archive, int depth) throws IOException {

@@ -25,6 +25,7 @@ final class PersonalFiles {
     /// Each hash takes 8 bytes.
     private static final int MAX_CACHED_HASHES = 1_000_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration HANDOUT_TIMEOUT = Duration.ofSeconds(15);
     private static final long EMPTY_FILE = ByteBuffer.wrap(Digests.sha256("")).getLong();
 
     /// @param owners the students who wrote or received each personal content, by its hash. The set is empty if
@@ -49,6 +50,8 @@ final class PersonalFiles {
     /// Looks for the contents in these assignments.
     Found find(List<Assignment> assignments, Set<Long> contents) {
         TimeBudget budget = new TimeBudget(TIMEOUT);
+        // If slow archives used up this time too, the files of a handout would count as personal.
+        TimeBudget handoutBudget = new TimeBudget(HANDOUT_TIMEOUT);
         Map<Long, Set<AccountId>> owners = new HashMap<>();
         List<CourseFile> unread = new ArrayList<>();
         for (List<Assignment> course : assignments.stream()
@@ -64,7 +67,7 @@ final class PersonalFiles {
                     } catch (IOException _) {
                         if (!storage.store().stateOf(source.file()).erased()) unread.add(source.file());
                     }
-            for (Assignment assignment : course) removeHandedOut(assignment, inCourse.keySet(), budget);
+            for (Assignment assignment : course) removeHandedOut(assignment, inCourse.keySet(), handoutBudget);
             inCourse.forEach((content, students) ->
                     owners.computeIfAbsent(content, _ -> new HashSet<>()).addAll(students));
         }

@@ -117,6 +117,42 @@ class DisclosureGuardTest extends AssignmentSteps {
         assertThat(send(CourseFile.Kind.HANDOUT, "next", code).status()).isEqualTo(201);
     }
 
+    @Test
+    void confirming_the_listed_files_does_not_hide_that_an_archive_was_not_compared() throws Exception {
+        files.put("lea/next/s1/marks", "new");
+        files.move("lea/Teaching/", "gone/");
+        files.moving.add("course");
+        String code = refusalOf(CourseFile.Kind.HANDOUT, "next").path("code").asText();
+        files.moving.add("course");
+        Answer.Whole answer = send(CourseFile.Kind.HANDOUT, "next", code);
+        assertThat(answer.status()).isEqualTo(409);
+        code = RestApiFixture.body(answer).at("/detailMessage/values/code").asText();
+        assertThat(send(CourseFile.Kind.HANDOUT, "next", code).status()).isEqualTo(201);
+    }
+
+    @Test
+    void confirming_files_that_were_not_compared_does_not_confirm_a_later_match() throws Exception {
+        files.put("lea/next/a", "failed");
+        files.move("lea/Teaching/", "gone/");
+        files.moving.add("course");
+        Answer.Whole answer = send(CourseFile.Kind.HANDOUT, "next", "");
+        assertThat(answer.status()).isEqualTo(409);
+        String code =
+                RestApiFixture.body(answer).at("/detailMessage/values/code").asText();
+        assertThat(send(CourseFile.Kind.HANDOUT, "next", code).status()).isEqualTo(400);
+    }
+
+    @Test
+    void an_archive_returns_to_its_author_although_it_contains_the_work_of_a_classmate() throws Exception {
+        files.stored.put("s2" + folder + "team.zip", zipOf("solved"));
+        assertThat(post(path + "/collections", Map.of()).status()).isEqualTo(202);
+        advance(Duration.ofSeconds(1));
+        files.stored.put("lea/back/team.zip", zipOf("solved"));
+        assertThat(post(path + "/feedback", Map.of("folder", "back", "user", "s2"))
+                        .status())
+                .isEqualTo(202);
+    }
+
     private static byte[] zipOf(String text) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (ZipWriter zip = new ZipWriter(out)) {
