@@ -16,8 +16,8 @@ class UnreportedConflictsTest {
             """
             acme-accounts acme-certificates acme-challenges acme-orders alert-notifications alert-reports
             archived-accounts branches conflicts content-keys course-files course-storage disk-use file-users
-            handout-deliveries home-additions job-mail last-seen page-errors pin-uses provider-profiles
-            published-runs report-failure-notices revision-reports student-work writable-folders
+            handout-deliveries home-additions job-mail last-seen page-errors pin-uses pool-accounts
+            provider-profiles published-runs report-failure-notices revision-reports student-work writable-folders
             """,
             "The only changes are to add and to take away, and taking away always wins",
             """
@@ -27,7 +27,7 @@ class UnreportedConflictsTest {
             """,
             "The merge adds up the counts of all writers",
             "document-visits published-calls",
-            "Roles are rights, and the listed name is only a label from a class list",
+            "Roles are rights, the listed name is only a label, and the confirmation follows the user's address",
             "course-enrollments",
             "The record follows the address, whose conflicts `report-addresses` reports",
             "password-recovery",
