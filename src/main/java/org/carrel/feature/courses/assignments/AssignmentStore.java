@@ -117,6 +117,11 @@ public final class AssignmentStore {
                 .map(it -> it.start().value());
     }
 
+    /// Returns whether the handout has ever had a start time, even if that time has passed.
+    boolean wasScheduled(Assignment assignment) {
+        return scheduled.get(assignment.id()).isPresent();
+    }
+
     private Optional<ScheduledAssignment> waiting(Assignment assignment) {
         return scheduled
                 .get(assignment.id())
@@ -135,9 +140,12 @@ public final class AssignmentStore {
         scheduled.awaitReplication();
     }
 
-    void start(Assignment assignment) throws WriteRefused {
-        scheduled.enforce(assignment.id(), known -> known.orElseThrow().started());
-        assignments.enforce(assignment.id(), _ -> current(assignment));
+    /// Checks the start under the map's lock, because a postponement may just be arriving.
+    void startIfDue(Assignment assignment) throws WriteRefused {
+        Instant now = time.instant();
+        ScheduledAssignment next =
+                scheduled.enforce(assignment.id(), known -> known.orElseThrow().startedIfDue(now));
+        if (next.isDue(now)) assignments.enforce(assignment.id(), _ -> current(assignment));
     }
 
     private Assignment current(Assignment assignment) {

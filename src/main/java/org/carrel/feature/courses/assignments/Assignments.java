@@ -77,6 +77,7 @@ public final class Assignments {
                         assignments.jobs,
                         local,
                         running.cluster().gateways()::reachable,
+                        node.time,
                         Executors.newVirtualThreadPerTaskExecutor()))
                 .start(running.awaitSharedState());
     }

@@ -58,11 +58,16 @@ final class Handouts implements AssignmentScheduler.Job {
     }
 
     @Override
+    public boolean needsCurrentRecords(Assignment assignment) {
+        return store.wasScheduled(assignment);
+    }
+
+    @Override
     public void run(Assignment assignment) throws IOException, InterruptedException {
         if (store.scheduledStart(assignment).isPresent()) {
             // The start may have been postponed while this job was waiting.
             if (!isDue(assignment)) return;
-            store.start(assignment);
+            store.startIfDue(assignment);
         }
         for (CourseMember student : rosters.students(assignment.course()))
             if (!store.isDeleted(assignment)

@@ -18,8 +18,12 @@ public record ScheduledAssignment(
         return new ScheduledAssignment(next, start, usedStart);
     }
 
-    ScheduledAssignment started() {
-        return new ScheduledAssignment(assignment, start, start.value());
+    boolean isDue(Instant now) {
+        return !start.value().isAfter(now);
+    }
+
+    ScheduledAssignment startedIfDue(Instant now) {
+        return isDue(now) ? new ScheduledAssignment(assignment, start, start.value()) : this;
     }
 
     /// Returns whether the gateway that started the handout had not received a postponement.

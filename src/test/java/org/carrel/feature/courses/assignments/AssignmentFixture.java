@@ -84,17 +84,21 @@ public final class AssignmentFixture implements CourseRosters {
 
         void runDueJobs() {
             try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-                new AssignmentScheduler(
-                                store,
-                                assignments.jobs,
-                                node,
-                                () -> Stream.of("n1", "n2")
-                                        .map(NodeName::new)
-                                        .filter(it -> it.equals(node) || !unreachable.contains(it.value()))
-                                        .toList(),
-                                thread)
-                        .startDueJobs();
+                scheduler(thread).startDueJobs();
             }
+        }
+
+        AssignmentScheduler scheduler(ExecutorService thread) {
+            return new AssignmentScheduler(
+                    store,
+                    assignments.jobs,
+                    node,
+                    () -> Stream.of("n1", "n2")
+                            .map(NodeName::new)
+                            .filter(it -> it.equals(node) || !unreachable.contains(it.value()))
+                            .toList(),
+                    clock,
+                    thread);
         }
     }
 

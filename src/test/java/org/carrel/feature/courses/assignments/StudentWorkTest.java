@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.carrel.base.Alert;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.CourseRole;
@@ -246,6 +248,27 @@ class StudentWorkTest extends AssignmentSteps {
         advance(HOUR);
         second.runDueJobs();
         assertThat(files.stored.keySet()).anyMatch(it -> it.startsWith("s2/"));
+    }
+
+    @Test
+    void a_scheduled_handout_waits_for_the_records_of_a_gateway_that_has_just_returned() throws Exception {
+        post(LIST, new AssignmentRequest("Exam", "week1", inHours(9), inHours(1)));
+        course.unreachable.add("n2");
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            AssignmentScheduler scheduler = course.first.scheduler(thread);
+            scheduler.startDueJobs();
+            thread.submit(() -> {}).get();
+
+            course.unreachable.clear();
+            course.clock.advance(HOUR);
+            scheduler.startDueJobs();
+            thread.submit(() -> {}).get();
+            assertThat(files.stored.keySet()).noneMatch(it -> it.startsWith("s1/"));
+
+            course.clock.advance(GatewayReturns.CATCH_UP_TIME);
+            scheduler.startDueJobs();
+        }
+        assertThat(files.stored.keySet()).anyMatch(it -> it.startsWith("s1/"));
     }
 
     @Test
