@@ -73,7 +73,10 @@ public record BranchRecord(
 
     BranchRecord withLookup(Lookup attempt, Optional<String> found, String writer) {
         return new BranchRecord(
-                live, head.set(found.or(head::value), writer), lookup.set(Optional.of(attempt), writer), requests);
+                live,
+                head.setAt(attempt.at(), found.or(head::value), writer),
+                lookup.set(Optional.of(attempt), writer),
+                requests);
     }
 
     BranchRecord withLive(String commit, String writer) {

@@ -63,6 +63,17 @@ class BranchDecisionsTest {
     }
 
     @Test
+    void the_later_of_concurrent_lookups_decides_the_newest_commit() {
+        Instant start = Instant.parse("2026-01-01T00:00:00Z");
+        var early = new BranchRecord.Lookup("n1", start, 0, Optional.empty());
+        var late = new BranchRecord.Lookup("n2", start.plusSeconds(60), 0, Optional.empty());
+        BranchRecord twice =
+                BranchRecord.NONE.withLookup(early, Optional.of("c1"), "n1").withLookup(early, Optional.of("c2"), "n1");
+        BranchRecord once = BranchRecord.NONE.withLookup(late, Optional.of("c3"), "n2");
+        assertThat(twice.merged(once).candidate()).contains("c3");
+    }
+
+    @Test
     void records_converge() {
         MergeLaws.check(BranchRecord.NONE, BranchRecord::merged, (record, writer, random) -> switch (random.nextInt(
                 3)) {
