@@ -1,6 +1,7 @@
 package org.carrel.domain.replication;
 
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// @param replaced the earlier changes that the writer had seen
 public record Latest<T>(
         long revision, String writer, T value, @Nullable Ancestry replaced) {
-    /// A revision's upper half is the time of the last revocation, and its lower half is the time of the last change.
+    /// A revision's upper half is the second of the last revocation, and its lower half grows with the time
+    /// of the last change. Before the first revocation, the whole revision is that time in milliseconds.
     private static final long UPPER_HALF = 1L << 32;
+    /// No time in milliseconds reaches this upper half.
+    private static final long MIN_REVOCATION = 512;
+
     private static final long FIRST_SECOND =
             Instant.parse("2020-01-01T00:00:00Z").getEpochSecond();
     /// A clock that is decades ahead must leave room for later changes.
@@ -53,7 +58,8 @@ public record Latest<T>(
 
     /// Like [#set], but the change wins over all concurrent changes, unless they follow a later revocation.
     public Latest<T> revokeAt(Instant now, T next, String by) {
-        return setAbove(Math.max(revision / UPPER_HALF + 1, seconds(now)) * UPPER_HALF, next, by);
+        long revocation = Math.max(revision / UPPER_HALF + 1, Math.max(MIN_REVOCATION, seconds(now)));
+        return setAbove(revocation * UPPER_HALF, next, by);
     }
 
     /// Like [#set], but the change also overrides every revision up to `unseenRevision`, including revisions that
@@ -67,9 +73,15 @@ public record Latest<T>(
         return new Latest<>(revision, writer + "+", next, ancestry().plus(writer, revision));
     }
 
-    /// Returns the revision that a change must exceed to win over the concurrent changes before this time.
+    /// Returns the revision that a change must exceed to win over the concurrent changes before this time. Each
+    /// change adds at least one, so the rank must grow faster than a script can make changes.
     public long rankAt(Instant now) {
-        return revision - revision % UPPER_HALF + seconds(now);
+        long millis = seconds(now) * 1000 + now.get(ChronoField.MILLI_OF_SECOND);
+        long revocation = revision / UPPER_HALF;
+        if (revocation < MIN_REVOCATION) return millis;
+        // The lower half has room for hundredths of a second during the first 231 days.
+        long hundredths = Math.clamp((millis - revocation * 1000) / 10, 0, MAX_SECONDS);
+        return revocation * UPPER_HALF + seconds(now) + hundredths;
     }
 
     private Ancestry ancestry() {
