@@ -35,7 +35,7 @@ class RootCodeTest {
         domain/machine: Endpoint MemoryUse NodeName ResourceLimits SwapSpace
         domain/session: Handle MemoryCounters MemoryKill SessionId Workspace
         domain/text: InvalidInput Message
-        domain/user: AccountId Owner SystemAccountMapping UserId Visitor
+        domain/user: AccountId Owner SystemAccountMapping UidRange UserId Visitor
         launch: Cgroup CgroupWriter ContainerHost ContainerSpec ForkingServers GroupFolder LaunchException
         launch: LocalProcesses MemoryRules PortRelay RSessionProperties Signal Usage UserHomes WorkingCopyRules
         launch: ShellScript WorkspaceScript

@@ -21,6 +21,7 @@ import org.carrel.config.Settings.Listen;
 import org.carrel.config.Settings.LogFormat;
 import org.carrel.domain.Defaults;
 import org.carrel.domain.machine.AddressRange;
+import org.carrel.domain.user.UidRange;
 
 /// Declares the top-level settings of the core, and its small sections.
 public final class CoreKeys {
@@ -137,6 +138,10 @@ public final class CoreKeys {
             .changedIn(Defaults.V0_18, true)
             .scope(SettingScope.LOCAL)
             .help("Whether each session has [its own `/tmp`](install.md#temporary-files).");
+    static final Setting<UidRange> SESSIONS_EXTRA_UIDS = SESSIONS.declare(
+                    "extra-uids", parsedBy(SettingsReader::uidRange))
+            .scope(SettingScope.LOCAL)
+            .help("A [second range of UIDs](security.md#add-more-uids) for users, such as `700000000-700049999`.");
     static final Setting<Duration> SESSIONS_LOGS = SESSIONS.declare(
                     "logs", duration(Duration.ofMinutes(10), Duration.ofDays(3660)))
             .byDefault(SessionLogSettings.DEFAULT.keep())

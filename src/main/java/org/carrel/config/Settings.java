@@ -24,6 +24,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.portal.Branding;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UidRange;
 import org.carrel.domain.visitor.VisitorLimits;
 
 /// The validated content of `carrel.yaml`, with all defaults applied. See `docs/guide/config.md` for the meaning of
@@ -169,13 +170,15 @@ public record Settings(
     /// @param hasPrivatePorts whether sessions are kept from connecting to the ports of other users' sessions
     /// @param hasDiskGuard whether sessions that use up the reserve of a disk are stopped
     /// @param hasPrivateTmp whether each session has its own `/tmp`
+    /// @param extraUids the uids that Carrel assigns after its first range is used up
     public record Sessions(
             SystemAccountMapping accounts,
             Optional<String> pamService,
             SessionLogSettings sessionLogs,
             boolean hasPrivatePorts,
             boolean hasDiskGuard,
-            boolean hasPrivateTmp) {}
+            boolean hasPrivateTmp,
+            Optional<UidRange> extraUids) {}
 
     /// How the server process stops, logs and sends email.
     /// @param drain how long a shutdown waits for requests in flight

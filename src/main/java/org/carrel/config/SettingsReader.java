@@ -35,6 +35,7 @@ import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UidRange;
 import org.carrel.domain.visitor.VisitorLimits;
 
 /// Converts a parsed settings tree to validated [Settings]. Defaults are defined in this class and in `Limits.DEFAULT`.
@@ -105,6 +106,7 @@ public final class SettingsReader {
                 sessions.find(CoreKeys.SESSIONS_DISK_GUARD).orElse(CoreKeys.SESSIONS_DISK_GUARD.defaultIn(defaults));
         boolean hasPrivateTmp =
                 sessions.find(CoreKeys.SESSIONS_PRIVATE_TMP).orElse(CoreKeys.SESSIONS_PRIVATE_TMP.defaultIn(defaults));
+        Optional<UidRange> extraUids = sessions.find(CoreKeys.SESSIONS_EXTRA_UIDS);
         sessions.rejectUnknownKeys();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty(CoreKeys.SIGN_IN);
@@ -136,7 +138,8 @@ public final class SettingsReader {
                         state,
                         runDirectory(top, base),
                         sharedHomes(homes, base)),
-                new Settings.Sessions(accounts, pamService, sessionLogs, hasPrivatePorts, hasDiskGuard, hasPrivateTmp),
+                new Settings.Sessions(
+                        accounts, pamService, sessionLogs, hasPrivatePorts, hasDiskGuard, hasPrivateTmp, extraUids),
                 new Settings.Operations(
                         top.get(CoreKeys.DRAIN),
                         top.get(CoreKeys.UPGRADE_DRAIN),
@@ -439,5 +442,13 @@ public final class SettingsReader {
         if (!lower.startsWith("*.") || !HostClaims.isHost(lower.substring(2)))
             throw new InvalidValueException("must be a wildcard name such as *.r-content.example, or `none`", text);
         return Optional.of(lower.substring(2));
+    }
+
+    static UidRange uidRange(String text) {
+        try {
+            return UidRange.parse(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new InvalidValueException(String.valueOf(invalid.getMessage()), text);
+        }
     }
 }

@@ -98,6 +98,7 @@ public final class PrivilegedStartup implements AutoCloseable {
                 .withSlurm(settings.node().engine().equals(Optional.of("slurm")))
                 .withPrivatePorts(settings.sessions().hasPrivatePorts())
                 .withPrivateTmp(settings.sessions().hasPrivateTmp())
+                .withExtraUids(settings.sessions().extraUids())
                 .withPamService(settings.sessions().pamService());
     }
 

@@ -566,6 +566,14 @@ class SettingsProblemsTest {
     }
 
     @Test
+    void the_second_range_of_uids_must_be_above_the_gids_of_group_folders() {
+        assertThat(findings("sessions: {extra-uids: 80000-120000}").toString())
+                .contains("sessions.extra-uids must start at 100000", "group folders");
+        assertThat(findings("sessions: {extra-uids: 200000-100000}").toString()).contains("must contain 1 to");
+        assertThat(findings("sessions: {extra-uids: many}").toString()).contains("must be a range such as");
+    }
+
+    @Test
     void the_pam_service_must_be_a_file_name_and_requires_accounts() {
         assertThat(findings("sessions: {accounts: {ada: ada}, pam-service: ../su}"))
                 .containsExactly(

@@ -54,6 +54,7 @@ import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UidRange;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.visitor.VisitorLimits;
 import org.carrel.feature.acme.AcmeSettings;
@@ -152,7 +153,8 @@ class SettingsTest {
                                         SessionLogSettings.DEFAULT,
                                         true,
                                         true,
-                                        true),
+                                        true,
+                                        Optional.empty()),
                                 new Settings.Operations(
                                         Duration.ofSeconds(30), Duration.ofHours(1), LogFormat.PLAIN, Optional.empty()),
                                 new Settings.Catalog(List.of(), List.of(), GroupRules.NONE, Branding.DEFAULT),
@@ -240,7 +242,7 @@ class SettingsTest {
                 listen: ["0.0.0.0:80", "[::1]:8081"]
                 hosts: [R.lab.example, r2]
                 public-url: https://r.lab.example:8443/
-                sessions: {domain: "*.r-content.test", logs: 30d, syslog: true, accounts: {ada: alovelace, "*": "*"}, pam-service: login}
+                sessions: {domain: "*.r-content.test", logs: 30d, syslog: true, accounts: {ada: alovelace, "*": "*"}, pam-service: login, extra-uids: 200000-200009}
                 sign-in:
                   file: people
                   providers:
@@ -467,7 +469,8 @@ class SettingsTest {
                                         new SessionLogSettings(Duration.ofDays(30), true),
                                         true,
                                         true,
-                                        true),
+                                        true,
+                                        Optional.of(new UidRange(200_000, 200_009))),
                                 new Settings.Operations(
                                         Duration.ofMinutes(1),
                                         Duration.ofHours(2),

@@ -71,6 +71,7 @@ public final class StarterProcess implements AutoCloseable {
                 directories.usesSlurm(),
                 directories.hasPrivatePorts(),
                 directories.hasPrivateTmp(),
+                directories.extraUids().map(Object::toString).orElse(""),
                 uid,
                 gid);
         try {

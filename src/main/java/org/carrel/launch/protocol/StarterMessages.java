@@ -32,6 +32,7 @@ public final class StarterMessages {
     /// @param accounts the mapping of users to system accounts; see `Directories`
     /// @param pamService the PAM service, or an empty string for none
     /// @param rservers the RStudio Server sockets, for each of which the starter opens a relay
+    /// @param extraUids the second range of uids as `FIRST-LAST`, or an empty string for none
     /// @param uid the user that may connect to the starter's socket
     public record Configuration(
             String sessions,
@@ -46,6 +47,7 @@ public final class StarterMessages {
             boolean usesSlurm,
             boolean hasPrivatePorts,
             boolean hasPrivateTmp,
+            String extraUids,
             int uid,
             int gid) {
         public Configuration {

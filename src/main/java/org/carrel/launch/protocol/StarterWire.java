@@ -505,6 +505,7 @@ public final class StarterWire {
             out.writeBoolean(configuration.usesSlurm());
             out.writeBoolean(configuration.hasPrivatePorts());
             out.writeBoolean(configuration.hasPrivateTmp());
+            write(out, configuration.extraUids());
             out.writeInt(configuration.uid());
             out.writeInt(configuration.gid());
         });
@@ -646,6 +647,7 @@ public final class StarterWire {
                 readBoolean(in),
                 readBoolean(in),
                 readBoolean(in),
+                text(in),
                 in.getInt(),
                 in.getInt());
     }

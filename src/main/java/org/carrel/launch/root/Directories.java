@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UidRange;
 
 /// The directories and host settings for sessions.
 ///
@@ -27,6 +28,7 @@ import org.carrel.domain.user.SystemAccountMapping;
 /// @param usesSlurm whether the privileged starter may run Slurm commands for users
 /// @param hasPrivatePorts whether the privileged starter loads the firewall rules of `PrivatePorts`
 /// @param hasPrivateTmp whether sessions see their own temporary directory at `/tmp`; see `TmpfsMounts`
+/// @param extraUids the second range of uids; see `ExtraUids`
 public record Directories(
         Path sessions,
         Path homes,
@@ -37,7 +39,8 @@ public record Directories(
         List<String> rservers,
         boolean usesSlurm,
         boolean hasPrivatePorts,
-        boolean hasPrivateTmp) {
+        boolean hasPrivateTmp,
+        Optional<UidRange> extraUids) {
     static final int MAX_RSERVERS = 64;
     private static final Path DEFAULT_ENGINE_SOCKET = Path.of("/var/run/docker.sock");
 
@@ -65,7 +68,8 @@ public record Directories(
                 List.of(),
                 false,
                 false,
-                false);
+                false,
+                Optional.empty());
     }
 
     public static Directories below(Path state, Path run) {
@@ -83,42 +87,128 @@ public record Directories(
                 rservers,
                 usesSlurm,
                 hasPrivatePorts,
-                hasPrivateTmp);
+                hasPrivateTmp,
+                extraUids);
     }
 
     public Directories withEngine(Path other) {
         return new Directories(
-                sessions, homes, run, other, accounts, pamService, rservers, usesSlurm, hasPrivatePorts, hasPrivateTmp);
+                sessions,
+                homes,
+                run,
+                other,
+                accounts,
+                pamService,
+                rservers,
+                usesSlurm,
+                hasPrivatePorts,
+                hasPrivateTmp,
+                extraUids);
     }
 
     public Directories withRservers(List<String> sockets) {
         return new Directories(
-                sessions, homes, run, engine, accounts, pamService, sockets, usesSlurm, hasPrivatePorts, hasPrivateTmp);
+                sessions,
+                homes,
+                run,
+                engine,
+                accounts,
+                pamService,
+                sockets,
+                usesSlurm,
+                hasPrivatePorts,
+                hasPrivateTmp,
+                extraUids);
     }
 
     public Directories withAccounts(SystemAccountMapping others) {
         return new Directories(
-                sessions, homes, run, engine, others, pamService, rservers, usesSlurm, hasPrivatePorts, hasPrivateTmp);
+                sessions,
+                homes,
+                run,
+                engine,
+                others,
+                pamService,
+                rservers,
+                usesSlurm,
+                hasPrivatePorts,
+                hasPrivateTmp,
+                extraUids);
     }
 
     public Directories withPamService(Optional<String> other) {
         return new Directories(
-                sessions, homes, run, engine, accounts, other, rservers, usesSlurm, hasPrivatePorts, hasPrivateTmp);
+                sessions,
+                homes,
+                run,
+                engine,
+                accounts,
+                other,
+                rservers,
+                usesSlurm,
+                hasPrivatePorts,
+                hasPrivateTmp,
+                extraUids);
     }
 
     public Directories withSlurm(boolean isUsed) {
         return new Directories(
-                sessions, homes, run, engine, accounts, pamService, rservers, isUsed, hasPrivatePorts, hasPrivateTmp);
+                sessions,
+                homes,
+                run,
+                engine,
+                accounts,
+                pamService,
+                rservers,
+                isUsed,
+                hasPrivatePorts,
+                hasPrivateTmp,
+                extraUids);
     }
 
     public Directories withPrivatePorts(boolean arePrivate) {
         return new Directories(
-                sessions, homes, run, engine, accounts, pamService, rservers, usesSlurm, arePrivate, hasPrivateTmp);
+                sessions,
+                homes,
+                run,
+                engine,
+                accounts,
+                pamService,
+                rservers,
+                usesSlurm,
+                arePrivate,
+                hasPrivateTmp,
+                extraUids);
     }
 
     public Directories withPrivateTmp(boolean isPrivate) {
         return new Directories(
-                sessions, homes, run, engine, accounts, pamService, rservers, usesSlurm, hasPrivatePorts, isPrivate);
+                sessions,
+                homes,
+                run,
+                engine,
+                accounts,
+                pamService,
+                rservers,
+                usesSlurm,
+                hasPrivatePorts,
+                isPrivate,
+                extraUids);
+    }
+
+    public Directories withExtraUids(Optional<UidRange> range) {
+        return new Directories(
+                sessions,
+                homes,
+                run,
+                engine,
+                accounts,
+                pamService,
+                rservers,
+                usesSlurm,
+                hasPrivatePorts,
+                hasPrivateTmp,
+                range);
     }
 
     /// Creates a parent directory for the directories of sessions or users.

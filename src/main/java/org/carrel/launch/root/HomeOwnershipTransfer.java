@@ -28,6 +28,7 @@ public final class HomeOwnershipTransfer {
     /// @param uids the file that records the uids that Carrel has assigned
     public HomeOwnershipTransfer(Directories directories, Path uids) throws IOException {
         new HomesStorage(directories).verify();
+        ExtraUids.activate(directories);
         Uids kept = new Uids(uids);
         kept.read();
         this.homes = directories.homes();

@@ -26,14 +26,18 @@ public record SessionAccounts(SystemAccountMapping rule, Uids uids, Path homes) 
     Account of(Owner user) throws IOException {
         Optional<Integer> assignedUid = rule.isEmpty() ? uids.cached(user) : uids.current(user);
         Optional<Account> own = assignedUid.isEmpty() ? systemAccount(user) : Optional.empty();
-        return own.isPresent()
-                ? own.get()
-                : syntheticAccount(user, assignedUid.isPresent() ? assignedUid.get() : uids.of(user));
+        if (own.isPresent()) return own.get();
+        int uid = assignedUid.isPresent() ? assignedUid.get() : uids.of(user);
+        if (!Uids.isInCarrelRange(uid))
+            throw new IOException(user + " has the uid " + uid + ", which this node cannot use. An administrator must"
+                    + " correct the setting sessions.extra-uids; `carrel check` shows conflicts");
+        return syntheticAccount(user, uid);
     }
 
     /// Returns the user's account if it can be determined without blocking.
     Optional<Account> cached(Owner user) {
-        return rule.isEmpty() ? uids.cached(user).map(uid -> syntheticAccount(user, uid)) : Optional.empty();
+        if (!rule.isEmpty()) return Optional.empty();
+        return uids.cached(user).filter(Uids::isInCarrelRange).map(uid -> syntheticAccount(user, uid));
     }
 
     private Account syntheticAccount(Owner user, int uid) {

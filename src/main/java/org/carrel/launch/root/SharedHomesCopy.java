@@ -116,7 +116,7 @@ public final class SharedHomesCopy {
             throw new IOException(
                     "the copy of " + differences + " differs from the original, so the homes were not moved;"
                             + " delete " + staging + ", and try again");
-        for (String name : List.of(Uids.FILE, Uids.FILE + ".retired"))
+        for (String name : List.of(Uids.FILE, Uids.FILE + Uids.EXTRA_SUFFIX, Uids.FILE + ".retired"))
             if (Files.exists(local.state().resolve(name)))
                 Files.copy(local.state().resolve(name), copy.resolve(name));
         // The copy of a folder that had its own file system is an ordinary directory.
@@ -124,7 +124,7 @@ public final class SharedHomesCopy {
         for (GroupFolder folder : folders.problems().keySet()) folders.accept(folder);
         install(copy);
         new HomesStorage(local.withHomes(target)).accept();
-        // A later user with the same name gets the same uid, and must not find the originals.
+        // The users keep their uids, and must not find the originals.
         SessionDirectory.chmod(source().toRealPath(), 0700);
         for (Path leftover : List.of(installing, copy, staging)) Files.delete(leftover);
         Durable.flushTrees(List.of(target, source()));

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.carrel.base.LoopFailures;
 import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UidRange;
 import org.carrel.launch.protocol.StarterLoopReport;
 import org.carrel.launch.protocol.StarterMessages.Configuration;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
@@ -50,7 +51,11 @@ public final class StarterMain {
                 configuration.rservers(),
                 configuration.usesSlurm(),
                 configuration.hasPrivatePorts(),
-                configuration.hasPrivateTmp());
+                configuration.hasPrivateTmp(),
+                Optional.of(configuration.extraUids())
+                        .filter(range -> !range.isEmpty())
+                        .map(UidRange::parse));
+        ExtraUids.activate(directories);
         FileOwner gateway = new FileOwner(configuration.uid(), configuration.gid());
         Path uids = path(configuration.uids());
         Path socket = path(configuration.socket());

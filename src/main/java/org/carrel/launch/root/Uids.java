@@ -21,12 +21,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UidRange;
 import org.carrel.domain.user.Visitor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Assigns each user a permanent uid without creating a system account. The assignments are stored in a file with lines
 /// of the form `user uid`. `UidLabels` retires a uid when its name passes to another account.
+///
+/// Carrel 0.17.0 refuses a file with a uid outside the first range, and may share the file. Assignments from the
+/// second range (`ExtraUids`) are therefore stored in a second file with the same format.
 ///
 /// Only the privileged starter writes the file. Several Carrel instances on one machine may share the file, so each
 /// write takes a lock.
@@ -45,6 +49,8 @@ public final class Uids {
     static final String FILE = "uids";
     /// The name of a node's copy of the shared file, in the state directory.
     static final String COPY = "uids-copy";
+    /// Added to either name for the assignments from the second range.
+    static final String EXTRA_SUFFIX = ".extra";
 
     private static final Logger log = LoggerFactory.getLogger(Uids.class);
 
@@ -196,16 +202,25 @@ public final class Uids {
         Map<Owner, Integer> lasting = new TreeMap<>(uids);
         lasting.keySet().removeIf(Visitor.class::isInstance);
         try {
-            byte[] text = text(lasting);
-            if (Files.notExists(copy.get()) || !Arrays.equals(Files.readAllBytes(copy.get()), text))
-                AtomicFile.replace(copy.get(), text, "rw-r--r--");
+            writeExtra(copy.get(), lasting);
+            replaceIfChanged(copy.get(), text(lasting, false));
         } catch (IOException full) {
             log.warn("could not write this node's copy of the uid mapping file reason={}", full.toString());
         }
     }
 
+    /// If a user is in both files, the second one applies, because its uid owns the user's home.
     private static Map<Owner, Integer> read(Path file) throws IOException {
+        Map<Owner, Integer> found = readOne(file, false);
+        if (Files.exists(extraFile(file))) found.putAll(readOne(extraFile(file), true));
+        return found;
+    }
+
+    private static Map<Owner, Integer> readOne(Path file, boolean isExtra) throws IOException {
         Map<Owner, Integer> found = new TreeMap<>();
+        Set<Integer> seen = new HashSet<>();
+        int first = isExtra ? UidRange.MIN : FIRST;
+        int last = isExtra ? Integer.MAX_VALUE : LAST;
         int number = 0;
         for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
             number++;
@@ -213,16 +228,16 @@ public final class Uids {
             require(fields.length == 2, file + " line " + number + ": expected \"user uid\"");
             int uid = Integer.parseInt(fields[1]);
             require(
-                    isInCarrelRange(uid),
-                    file + " line " + number + ": uid " + uid + " is outside the range " + FIRST + " to " + LAST);
-            require(!found.containsValue(uid), file + " line " + number + ": uid " + uid + " is assigned twice");
+                    uid >= first && uid <= last,
+                    file + " line " + number + ": uid " + uid + " is outside the range " + first + " to " + last);
+            require(seen.add(uid), file + " line " + number + ": uid " + uid + " is assigned twice");
             found.put(Owner.parse(fields[0]), uid);
         }
         return found;
     }
 
     static boolean isInCarrelRange(int uid) {
-        return uid >= FIRST && uid <= LAST;
+        return (uid >= FIRST && uid <= LAST) || ExtraUids.contains(uid);
     }
 
     /// Returns the user's uid from memory, without blocking.
@@ -294,13 +309,21 @@ public final class Uids {
     synchronized void retire(Owner user) throws IOException {
         Integer uid = uids.get(user);
         if (uid == null) return;
+        markRetired(uid);
+        remove(user);
+    }
+
+    private void markRetired(int uid) throws IOException {
         Files.writeString(
                 retiredFile(file),
                 uid + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND,
                 StandardOpenOption.SYNC);
-        remove(user);
+    }
+
+    private static Path extraFile(Path file) {
+        return file.resolveSibling(file.getFileName() + EXTRA_SUFFIX);
     }
 
     private static Path retiredFile(Path file) {
@@ -351,14 +374,23 @@ public final class Uids {
     /// assign the lower uids independently. Releasing one of those uids would kill that instance's processes.
     /// @param isVisitor whether the uid is for an anonymous visitor
     private static int findFreeUid(Set<Integer> taken, boolean isVisitor) throws IOException {
-        int all = LAST - FIRST + 1;
-        int preferred = FIRST_FOR_TRIALS - FIRST;
-        int first = isVisitor ? ThreadLocalRandom.current().nextInt(all / 2, preferred) : 0;
-        for (int i = 0; i < all; i++) {
-            int uid = FIRST + (i < preferred ? (first + i) % preferred : i);
-            if (!taken.contains(uid) && SystemAccounts.of(uid).isEmpty()) return uid;
+        OptionalInt free = findBetween(FIRST, FIRST_FOR_TRIALS - 1, taken, isVisitor);
+        if (free.isPresent()) return free.getAsInt();
+        Optional<UidRange> extra = ExtraUids.assignable();
+        if (extra.isPresent()) free = findBetween(extra.get().first(), extra.get().last(), taken, isVisitor);
+        if (free.isEmpty()) free = findBetween(FIRST_FOR_TRIALS, LAST, taken, false);
+        return free.orElseThrow(() -> new IOException("all uids from " + FIRST + " to " + LAST + " are in use. An"
+                + " administrator can add more with the setting sessions.extra-uids, and then run `carrel check`"));
+    }
+
+    private static OptionalInt findBetween(int first, int last, Set<Integer> taken, boolean isVisitor) {
+        int count = last - first + 1;
+        int start = isVisitor ? ThreadLocalRandom.current().nextInt(count / 2, count) : 0;
+        for (int i = 0; i < count; i++) {
+            int uid = first + (start + i) % count;
+            if (!taken.contains(uid) && SystemAccounts.of(uid).isEmpty()) return OptionalInt.of(uid);
         }
-        throw new IOException("all uids from " + FIRST + " to " + LAST + " are in use");
+        return OptionalInt.empty();
     }
 
     /// Returns the uids in `/etc/passwd`. Accounts from directory services such as LDAP are left out, because
@@ -373,14 +405,32 @@ public final class Uids {
     }
 
     private void save(Map<Owner, Integer> next) throws IOException {
-        AtomicFile.replace(file, text(next), "rw-r--r--");
+        // Carrel 0.17.0 does not read the second file, so it may have given one of its users another uid.
+        if (Files.exists(file) && Files.exists(extraFile(file)))
+            for (Map.Entry<Owner, Integer> one : readOne(file, false).entrySet())
+                if (uids.getOrDefault(one.getKey(), FIRST) > LAST) markRetired(one.getValue());
+        writeExtra(file, next);
+        // Other nodes notice a change of either file by the time of this one.
+        AtomicFile.replace(file, text(next, false), "rw-r--r--");
         uids = next;
         writeCopy();
     }
 
-    private static byte[] text(Map<Owner, Integer> uids) {
+    private static void writeExtra(Path file, Map<Owner, Integer> uids) throws IOException {
+        byte[] text = text(uids, true);
+        if (text.length > 0 || Files.exists(extraFile(file))) replaceIfChanged(extraFile(file), text);
+    }
+
+    private static void replaceIfChanged(Path file, byte[] text) throws IOException {
+        if (Files.notExists(file) || !Arrays.equals(Files.readAllBytes(file), text))
+            AtomicFile.replace(file, text, "rw-r--r--");
+    }
+
+    private static byte[] text(Map<Owner, Integer> uids, boolean isExtra) {
         StringBuilder text = new StringBuilder();
-        uids.forEach((user, uid) -> text.append(user).append(' ').append(uid).append('\n'));
+        uids.forEach((user, uid) -> {
+            if ((uid > LAST) == isExtra) text.append(user).append(' ').append(uid).append('\n');
+        });
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -36,6 +36,7 @@ public final class WrongOwners {
 
     public WrongOwners(Directories directories, Path uidFile) {
         this(directories, new Uids(uidFile, Optional.empty(), new UidsOnDisk(directories, uidFile)));
+        ExtraUids.activate(directories);
     }
 
     WrongOwners(Directories directories, Uids uids) {

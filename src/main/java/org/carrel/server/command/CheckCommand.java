@@ -42,6 +42,7 @@ import org.carrel.launch.ContainerHost;
 import org.carrel.launch.UserHomes;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.ExtraUids;
 import org.carrel.launch.root.HomesStorage;
 import org.carrel.launch.root.StorageTrial;
 import org.carrel.launch.root.WrongOwners;
@@ -247,6 +248,8 @@ public final class CheckCommand implements Callable<Integer> {
 
     private static Optional<String> storageProblem(Settings settings) throws InterruptedException {
         try {
+            Optional<String> conflict = ExtraUids.problem(PrivilegedStartup.directories(settings));
+            if (conflict.isPresent()) return conflict;
             Optional<String> problem = identityOrOwnerProblem(settings);
             Optional<Path> shared = settings.storage().sharedHomes();
             if (problem.isPresent() || shared.isEmpty() || !Privileges.isRoot()) return problem;

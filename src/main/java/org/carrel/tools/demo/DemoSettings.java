@@ -159,7 +159,13 @@ public record DemoSettings(Settings settings, String password) {
                 node.cluster(common.settings().resolve("key"), port - node.number() + 1),
                 new Settings.Storage(common.state().resolve("apps"), own.state(), own.run(), Optional.empty()),
                 new Settings.Sessions(
-                        SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT, true, true, true),
+                        SystemAccountMapping.NONE,
+                        Optional.empty(),
+                        SessionLogSettings.DEFAULT,
+                        true,
+                        true,
+                        true,
+                        Optional.empty()),
                 new Settings.Operations(
                         Duration.ofSeconds(5), Settings.DEFAULT_UPGRADE_DRAIN, LogFormat.PLAIN, Optional.empty()),
                 new Settings.Catalog(apps, List.of(), GroupRules.NONE, Branding.DEFAULT),

@@ -200,6 +200,7 @@ class StarterWireTest {
                 true,
                 false,
                 true,
+                "700000000-700000009",
                 69_999,
                 69_998);
         ByteArrayOutputStream pipe = new ByteArrayOutputStream();

@@ -45,7 +45,7 @@ public final class BackupScope {
                     "cluster",
                     // A restored machine gets a new identity, and assigns uids as it unpacks the homes.
                     "node/{id,id.*,certificate.pem}",
-                    "{uids,uids-copy}",
+                    "{uids,uids.extra,uids-copy,uids-copy.extra}",
                     HomesStorage.RECORD,
                     // With these, a restored copy would remove the newer pods or jobs of the original.
                     "agent/engines",
