@@ -309,8 +309,15 @@ public final class Uids {
     synchronized void retire(Owner user) throws IOException {
         Integer uid = uids.get(user);
         if (uid == null) return;
-        markRetired(uid);
-        remove(user);
+        locked(() -> {
+            // Another node may have replaced the uid already, and the new uid must stay.
+            if (!uid.equals(uids.get(user))) return false;
+            markRetired(uid);
+            Map<Owner, Integer> next = new TreeMap<>(uids);
+            next.remove(user);
+            save(next);
+            return true;
+        });
     }
 
     private void markRetired(int uid) throws IOException {

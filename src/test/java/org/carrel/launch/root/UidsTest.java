@@ -54,6 +54,19 @@ class UidsTest {
     }
 
     @Test
+    void a_node_with_outdated_assignments_does_not_retire_the_uid_of_a_namesake() throws Exception {
+        UserId ada = new UserId("ada");
+        Uids one = new Uids(temporary.resolve("uids"));
+        Uids other = new Uids(temporary.resolve("uids"));
+        assertThat(one.of(ada)).isEqualTo(other.of(ada));
+        one.retire(ada);
+        int namesake = one.of(ada);
+
+        other.retire(ada);
+        assertThat(other.cached(ada)).contains(namesake);
+    }
+
+    @Test
     void visitor_uids_do_not_overlap_with_the_user_uids_of_another_installation() throws Exception {
         Uids uids = new Uids(temporary.resolve("uids"));
         Uids anothers = new Uids(temporary.resolve("anothers"));
