@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.user.Owner;
 import org.carrel.launch.storage.FormerCopies;
 
 /// Lists and deletes the `.aside.*` directories of a `HomesDirectory`.
@@ -40,10 +42,22 @@ record AsideDirectories(HomesDirectory homes, boolean separateUids) implements F
 
     @Override
     public List<StoredCopy> formerCopies() throws IOException {
+        return list(_ -> true);
+    }
+
+    /// Reads only this user's labels, because a session's start may wait for the result.
+    List<StoredCopy> formerCopiesOf(Owner user) throws IOException {
+        return list(name -> name.startsWith(HomesDirectory.ASIDE + user + ".")).stream()
+                .filter(copy -> copy.user().equals(user))
+                .toList();
+    }
+
+    private List<StoredCopy> list(Predicate<String> isWanted) throws IOException {
         List<StoredCopy> all = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(homes.resolve(""), HomesDirectory.ASIDE + "*")) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
+                if (!isWanted.test(name)) continue;
                 HomeLabel label = labelOf(name);
                 HomesDirectory.parse(name)
                         .ifPresent(copy -> all.add(new StoredCopy(

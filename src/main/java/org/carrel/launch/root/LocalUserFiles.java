@@ -548,6 +548,7 @@ public final class LocalUserFiles implements UserFiles {
     @Override
     public void erase(StoredCopy former) throws IOException, InterruptedException {
         timed(directories.homes(), this::open);
+        if (uidLabels.isPresent()) uidLabels.get().rememberSetAside(former.user());
         new AsideDirectories(directory, uids.isPresent()).erase(former);
     }
 

@@ -43,12 +43,21 @@ record UidLabels(Uids uids, HomesDirectory directory, LocalHomeFiles.Owners owne
 
     /// Labels a uid from an earlier Carrel version, before the last trace of its account is deleted.
     void remember(StoredCopy ofRemovedUser) throws IOException {
-        Owner user = ofRemovedUser.user();
         Optional<AccountId> account = ofRemovedUser.label().account();
-        if (user instanceof UserId
-                && account.isPresent()
+        if (account.isPresent() && isUnlabeled(ofRemovedUser.user())) label(ofRemovedUser.user(), account.get());
+    }
+
+    /// Works like `remember`, with the account of the user's directories that are set aside.
+    void rememberSetAside(Owner user) throws IOException {
+        if (!isUnlabeled(user) || hasFiles(user)) return;
+        Optional<AccountId> account = lastSetAside(user);
+        if (account.isPresent()) label(user, account.get());
+    }
+
+    private boolean isUnlabeled(Owner user) throws IOException {
+        return user instanceof UserId
                 && uids.current(user).isPresent()
-                && holderOf(user).isEmpty()) label(user, account.get());
+                && holderOf(user).isEmpty();
     }
 
     /// Returns the labeled uids of this user name, including the retired ones.
@@ -93,9 +102,9 @@ record UidLabels(Uids uids, HomesDirectory directory, LocalHomeFiles.Owners owne
 
     /// Earlier Carrel versions did not label uids, but they labeled the directories that they set aside.
     private Optional<AccountId> lastSetAside(Owner user) throws IOException {
-        List<StoredCopy> all = new AsideDirectories(directory, true).formerCopies();
+        List<StoredCopy> all = new AsideDirectories(directory, true).formerCopiesOf(user);
         return all.stream()
-                .filter(it -> it.user().equals(user) && it.label().account().isPresent())
+                .filter(it -> it.label().account().isPresent())
                 .max(Comparator.comparing(StoredCopy::time))
                 .flatMap(copy -> copy.label().account());
     }

@@ -466,6 +466,16 @@ class HomesStorageTest {
     }
 
     @Test
+    void a_namesake_gets_a_new_uid_after_the_files_from_before_the_upgrade_are_erased() throws Exception {
+        LocalUserFiles files = start(local);
+        int former = save(files, requestOfAda(0));
+        files.hold(files.find(ADA, StoredCopy.Kind.HOME), true);
+        shell("rm state/homes/.labels/.uid.*");
+        files.erase(files.formerCopies().getFirst());
+        assertThat(save(files, requestOfAda(1))).isNotEqualTo(former);
+    }
+
+    @Test
     void a_user_whose_home_is_relabeled_keeps_the_uid() throws Exception {
         LocalUserFiles files = start(local);
         int before = save(files, requestOfAda(0));
