@@ -22,7 +22,7 @@ import org.carrel.domain.Require;
 public record Lineage(String home, List<Run> runs) {
     static final int MAX_RUNS = 12;
     private static final Pattern ID = Pattern.compile("[0-9a-z.]{1,40}");
-    private static final String FORMER_HOME = "former";
+    private static final String FORMER_HOME = "former.";
 
     /// @param generation the last generation that this writer made
     public record Run(String writer, long generation) {
@@ -70,13 +70,14 @@ public record Lineage(String home, List<Run> runs) {
     }
 
     /// Returns the lineage for a former home's replica. It is unrelated to the current home, which the replica
-    /// can therefore never replace.
-    public Lineage asFormerHome() {
-        return new Lineage(FORMER_HOME, runs);
+    /// can therefore never replace. It also changes with the boot of the former home's node, so that a
+    /// directory that a power cut may have damaged never replaces its replica.
+    public Lineage asFormerHome(String boot) {
+        return new Lineage(FORMER_HOME + Integer.toHexString((text() + " " + boot).hashCode()), List.of());
     }
 
     public boolean isOfFormerHome() {
-        return home.equals(FORMER_HOME);
+        return home.startsWith(FORMER_HOME);
     }
 
     private Lineage writtenBy(String writer, long generation) {

@@ -12,15 +12,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
-import org.carrel.base.RandomBytes;
 import org.carrel.base.Threads;
 import org.carrel.cluster.Nodes;
-import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeProblems.Problem;
-import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,24 +34,18 @@ final class FormerHomeUpdates {
     private static final Logger log = LoggerFactory.getLogger(FormerHomeUpdates.class);
 
     private final LocalHomes homes;
-    private final StoredCopies copies;
+    private final String boot;
     private final ReplicaSender sender;
     private final TransferQueue queue;
     private final Duration every;
     private final Nodes nodes;
-    private final String writer = RandomBytes.hex(8);
     private final Map<Owner, Instant> lastAttempt = new ConcurrentHashMap<>();
     private final HomeProblems failures = new HomeProblems();
 
     FormerHomeUpdates(
-            LocalHomes homes,
-            StoredCopies copies,
-            ReplicaSender sender,
-            TransferQueue queue,
-            Duration every,
-            Nodes nodes) {
+            LocalHomes homes, String boot, ReplicaSender sender, TransferQueue queue, Duration every, Nodes nodes) {
         this.homes = homes;
-        this.copies = copies;
+        this.boot = boot;
         this.sender = sender;
         this.queue = queue;
         this.every = every;
@@ -85,13 +77,8 @@ final class FormerHomeUpdates {
         Owner user = former.user();
         lastAttempt.put(user, now);
         try {
-            // The generation shows the receiver whether a directory that is returned later includes this replica.
-            Lineage next = former.label().lineage().orElseThrow().next(writer);
-            if (homes.isChanging(user) || !copies.relabel(former, former.label().with(next))) return;
-            sender.send(
-                    former.with(former.label().with(next.asFormerHome())),
-                    nodes.at(to).api(ReplicaService.class));
-            sender.files().flush(user);
+            if (homes.isChanging(user)) return;
+            sender.send(former.with(offeredLabel(former)), nodes.at(to).api(ReplicaService.class));
             failures.remove(user);
         } catch (IOException | RuntimeException failed) {
             Problem problem = Problem.of(FAILED, "node", homes.me(), "home", to, "cause", failed.getMessage());
@@ -99,6 +86,13 @@ final class FormerHomeUpdates {
             if (failures.put(user, problem)) lastAttempt.remove(user);
             log.warn("could not replicate a former home directory user={} to={} cause={}", user, to, failed.toString());
         }
+    }
+
+    /// Returns the label under which a former home is replicated, and later returned. Equal lineages tell the
+    /// receiver that the returned directory makes the replica obsolete.
+    HomeLabel offeredLabel(StoredCopy former) {
+        HomeLabel label = former.label();
+        return label.lineage().map(it -> label.with(it.asFormerHome(boot))).orElse(label);
     }
 
     List<Alert> alerts() {

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.base.BytePipe;
 import org.carrel.base.Threads;
+import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
-import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.ReplicaService.Offer;
 import org.carrel.launch.storage.ReplicaFiles;
@@ -26,9 +26,9 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
     }
 
     /// Sends a set-aside directory to its owner's current home directory. Blocks until all files have arrived.
-    void sendBack(StoredCopy held, Owner owner, AccountId account, ReplicaService to)
+    void sendBack(StoredCopy held, Owner owner, HomeLabel offered, ReplicaService to)
             throws IOException, InterruptedException {
-        transfer(held, new Offer(owner, held.label().with(account), true), to);
+        transfer(held, new Offer(owner, offered, true), to);
     }
 
     private void transfer(StoredCopy copy, Offer offer, ReplicaService to) throws IOException, InterruptedException {

@@ -106,7 +106,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
         this.survey = new ReplicaSurvey(homes.me(), nodes);
         this.recovery = new HomeRecovery(homes, localReplicas, survey, me, views, nodes);
         this.updates = new ReplicaUpdates(homes, copies, unflushed, sender, survey, limits.interval(), nodes, time);
-        this.formerUpdates = new FormerHomeUpdates(homes, copies, sender, updates.queue(), limits.interval(), nodes);
+        this.formerUpdates =
+                new FormerHomeUpdates(homes, unflushed.boot(), sender, updates.queue(), limits.interval(), nodes);
         this.formerHomeTimeout =
                 limits.interval().multipliedBy(FORMER_HOME_INTERVALS).plus(REBOOT_TIME);
         this.rounds = Loop.every("replicas", interval(limits), this::runRound).onPlatformThread();
@@ -236,7 +237,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
     /// Sends a set-aside directory to its owner's current home directory. Blocks until the files are stored there.
     void sendBack(StoredCopy held, Owner owner, NodeName home) throws IOException, InterruptedException {
         AccountId account = homes.registry().owners().requireOwner(owner, held.label());
-        sender.sendBack(held, owner, account, nodes.at(home).api(ReplicaService.class));
+        HomeLabel offered = formerUpdates.offeredLabel(held).with(account);
+        sender.sendBack(held, owner, offered, nodes.at(home).api(ReplicaService.class));
     }
 
     /// A home that has moved to the node of its only replica would be on one disk until its next transfer. This method

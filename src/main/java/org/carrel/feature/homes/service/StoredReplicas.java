@@ -171,14 +171,11 @@ final class StoredReplicas {
         return list.of(user).filter(replica -> replica.label().isOfFormerHome());
     }
 
-    /// Converts a former home's replica to a snapshot if the returned directory includes it. The caller must
-    /// hold the lock from `tryLock`.
+    /// Converts a former home's replica to a snapshot if the directory itself has been returned, and its node has
+    /// not rebooted in between. The caller must hold the lock from `tryLock`.
     void retireReturned(Owner user, HomeLabel returned) throws IOException, InterruptedException {
         Optional<Lineage> replica = ofFormerHome(user).flatMap(it -> it.label().lineage());
-        if (replica.isEmpty() || returned.transfer().isPresent()) return;
-        if (returned.lineage()
-                .filter(it -> it.asFormerHome().includes(replica.orElseThrow()))
-                .isPresent()) retire(user);
+        if (replica.isPresent() && returned.transfer().isEmpty() && replica.equals(returned.lineage())) retire(user);
     }
 
     /// Sets aside each replica of a former home that was not updated within the timeout. Its node may have lost

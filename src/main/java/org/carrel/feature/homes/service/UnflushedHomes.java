@@ -60,6 +60,10 @@ public final class UnflushedHomes {
         }
     }
 
+    String boot() {
+        return boot;
+    }
+
     /// Returns the home's record if it is from an earlier boot.
     Optional<Mark> inDoubt(Owner user) {
         return Optional.ofNullable(marks.get(user)).filter(mark -> !mark.boot().equals(boot));

@@ -7,6 +7,7 @@ import static org.carrel.support.Needs.Thing.RSYNC;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +73,22 @@ class UncleanBootTest {
         cutPowerAndEmpty("thesis");
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=dear", "thesis=");
+    }
+
+    @Test
+    void a_former_home_does_not_displace_its_replica_after_a_power_cut() throws Exception {
+        Machine holder = lab.replicaNode();
+        n1.startSession();
+        lab.cutOff(n1);
+        holder.replicas.restore(ADA);
+        lab.reconnect(n1);
+        n1.writeInSession("result", "42");
+        lab.settle();
+        cutPowerAndEmpty("result");
+        lab.settle();
+        lab.clock.advance(Duration.ofMinutes(20));
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/result=", "from n1/result=42", "thesis=dear");
     }
 
     @Test
