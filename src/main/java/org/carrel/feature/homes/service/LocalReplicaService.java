@@ -330,6 +330,13 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         if (replica.isEmpty())
             return new Answer.Refused<>(Message.of(
                     "home.no-replica", "the home directory of {user} has no replica on {node}", user, homes.me()));
+        if (isFormerHomeInUse(user))
+            return new Answer.Refused<>(Message.of(
+                    "home.former-in-use",
+                    "a session on {node} still uses a former home directory of {user}; stop that session, and"
+                            + " try again",
+                    homes.me(),
+                    user));
         homes.replaceDirectory(user, copies, () -> files.restore(user));
         list.recordPromotion(replica.get());
         log.info(
@@ -338,6 +345,12 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
                 replica.get().home(),
                 replica.get().at());
         return new Answer.Done<>(replica.get());
+    }
+
+    /// The directory would be set aside and returned while the session still writes to it.
+    private boolean isFormerHomeInUse(Owner user) throws IOException {
+        if (registry.isHere(user) || !homes.inUse(views.current()).contains(user)) return false;
+        return copies.find(user, StoredCopy.Kind.HOME).label().lineage().isPresent();
     }
 
     /// Records the homes that other nodes have restored from replicas.

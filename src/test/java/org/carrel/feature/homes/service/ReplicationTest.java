@@ -172,6 +172,23 @@ class ReplicationTest {
     }
 
     @Test
+    void a_replica_does_not_take_the_place_of_a_former_home_that_is_in_use() throws Exception {
+        Machine second = replicatedNote("first");
+        Machine third = lab.other(n1, second);
+        n1.startSession();
+        lab.cutOff(n1);
+        second.replicas.restore(ADA);
+        lab.reconnect(n1);
+        lab.cutOff(third);
+        lab.replicate(second);
+        lab.cutOff(second);
+        assertThat(n1.replica()).isPresent();
+        assertThat(n1.replicas.restore(ADA)).isInstanceOf(Answer.Refused.class);
+        n1.endSession();
+        assertThat(n1.replicas.restore(ADA)).isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
     void the_replica_of_a_former_home_is_not_returned_after_the_directory_itself() throws Exception {
         Machine second = replicatedNote("first");
         n1.startSession();
