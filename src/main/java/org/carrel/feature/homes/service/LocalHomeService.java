@@ -283,7 +283,8 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         if (homes.isPinned(user))
             return Optional.of("the settings of " + homes.me() + " keep " + user
                     + " on that node; change the folder's `node` instead");
-        if (!homes.gate().awaitChecked(user))
+        if (!homes.gate().awaitChecked(user)
+                || replicator.filter(it -> it.isInDoubt(user)).isPresent())
             return Optional.of(
                     "the home directory of " + user + " is being compared with its replica; try again in a minute");
         StoredCopy home = copies.find(user, StoredCopy.Kind.HOME);

@@ -30,6 +30,7 @@ final class ReplicaSurvey {
     private final Map<NodeName, Report> reports = new HashMap<>();
     private Map<NodeName, Inventory> responses = Map.of();
     private boolean allResponded;
+    private boolean hasAbsentNodes;
 
     private record Report(Map<Owner, Replica> replicas, Optional<String> full, Instant at) {}
 
@@ -48,6 +49,7 @@ final class ReplicaSurvey {
         });
         reports.values().removeIf(report -> report.at().plus(HOLDER_TIMEOUT).isBefore(now));
         responses = answers;
+        hasAbsentNodes = !view.absent().isEmpty();
         allResponded = view.others().values().stream()
                 .filter(other -> !other.name().equals(me) && mayStoreHomes(other))
                 .allMatch(other -> answers.containsKey(other.name()));
@@ -64,6 +66,11 @@ final class ReplicaSurvey {
 
     boolean allResponded() {
         return allResponded;
+    }
+
+    /// Unlike `allResponded`, this also requires the nodes that have not been seen since this node started.
+    boolean isComplete() {
+        return allResponded && !hasAbsentNodes;
     }
 
     /// The user's replicas on the nodes that have just responded.

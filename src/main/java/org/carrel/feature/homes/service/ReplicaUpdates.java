@@ -150,7 +150,7 @@ final class ReplicaUpdates implements AutoCloseable {
             unflushed.remove(user);
             return home;
         }
-        if (shouldWaitForReplica(user, now)) return home;
+        if (mayYieldToReplica(user, mark.get()) && shouldWaitForReplica(user, now)) return home;
         HomeLabel corrected = home.label().with(lineageAfterPowerCut(user, mark.get(), writer(location)));
         try {
             if (!copies.relabel(home, corrected)) return home;
@@ -163,21 +163,28 @@ final class ReplicaUpdates implements AutoCloseable {
         return home.with(corrected);
     }
 
+    boolean isInDoubt(Owner user) {
+        return unflushed.inDoubt(user).isPresent();
+    }
+
+    /// A home that has been used since the boot has new work, so it stays the home.
+    private boolean mayYieldToReplica(Owner user, Mark mark) {
+        return !mark.latest().equals(mark.flushed()) && !changed.contains(user) && !homes.isPinned(user);
+    }
+
     /// The replica's node may have lost power too, and may still be starting.
     private boolean shouldWaitForReplica(Owner user, Instant now) {
-        if (survey.allResponded() || !survey.replicasOf(user).isEmpty() || changed.contains(user)) return false;
+        if (survey.isComplete() || !survey.replicasOf(user).isEmpty()) return false;
         return now.isBefore(unprotectedSince.computeIfAbsent(user, _ -> now).plus(UNPROTECTED_TIME));
     }
 
     /// If the replica has a generation that the home never flushed, the home gives up that generation, and the
     /// replica becomes the home. Otherwise the two diverge. Either way, the user keeps both versions.
     private Lineage lineageAfterPowerCut(Owner user, Mark mark, String writer) {
-        boolean isReplicaAhead = !mark.latest().equals(mark.flushed())
-                && survey.replicasOf(user).values().stream()
-                        .anyMatch(replica -> replica.label().lineage().equals(Optional.of(mark.latest())));
-        return isReplicaAhead && !homes.isPinned(user)
-                ? mark.flushed()
-                : mark.flushed().branch(writer);
+        boolean isReplicaAhead = survey.replicasOf(user).values().stream()
+                .anyMatch(replica -> replica.label().lineage().equals(Optional.of(mark.latest())));
+        if (isReplicaAhead && mayYieldToReplica(user, mark)) return mark.flushed();
+        return mark.flushed().branch(writer);
     }
 
     private String writer(Entry location) {
@@ -188,7 +195,7 @@ final class ReplicaUpdates implements AutoCloseable {
     void update(StoredCopy home, Entry location, boolean mayCreateReplica, Instant now) throws IOException {
         Owner user = home.user();
         if (queue.isUnderWay(user) || justSent.contains(user)) return;
-        if (unflushed.inDoubt(user).isPresent()) return;
+        if (isInDoubt(user)) return;
         if (changed.contains(user)) home.label().lineage().ifPresent(it -> unflushed.recordUse(user, it));
         Map<NodeName, Replica> replicas = survey.replicasOf(user);
         Optional<NodeName> diverged = replicas.entrySet().stream()

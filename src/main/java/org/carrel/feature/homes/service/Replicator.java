@@ -230,6 +230,11 @@ public final class Replicator implements AlertSource, AutoCloseable {
                 .isPresent();
     }
 
+    /// Returns whether the home may have lost changes in a power cut, and its label does not show that yet.
+    boolean isInDoubt(Owner user) {
+        return updates.isInDoubt(user);
+    }
+
     boolean canSend() {
         return files.transferProblem().isEmpty();
     }

@@ -32,7 +32,7 @@ public final class UnflushedHomes {
     record Mark(String boot, Lineage flushed, Lineage latest) {
         /// Returns false if the home has since been replaced, for example from a backup.
         boolean describes(Lineage home) {
-            return home.equals(flushed) || home.equals(latest);
+            return home.equals(latest) || latest.includes(home) && home.includes(flushed);
         }
     }
 
@@ -90,8 +90,8 @@ public final class UnflushedHomes {
         try {
             write(user, new Mark(boot, flushed, flushed));
         } catch (IOException failed) {
+            // The previous record stays, because it still protects the replica.
             log.warn("could not record an unflushed home user={} cause={}", user, failed.toString());
-            remove(user);
         }
     }
 

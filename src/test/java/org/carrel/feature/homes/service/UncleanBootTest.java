@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import org.carrel.domain.home.Lineage;
 import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -64,6 +66,36 @@ class UncleanBootTest {
         lab.reconnect(holder);
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("from n1/result=42", "new=since", "result=", "thesis=dear");
+    }
+
+    @Test
+    void a_home_that_was_used_after_the_boot_stays_the_home() throws Exception {
+        replicateWithoutFlush();
+        cutPowerAndEmpty("result");
+        n1.writeInSession("new", "since");
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/result=42", "new=since", "result=", "thesis=dear");
+    }
+
+    @Test
+    void a_home_in_doubt_is_not_moved() throws Exception {
+        replicateWithoutFlush();
+        Machine holder = lab.replicaNode();
+        lab.cutOff(holder);
+        cutPowerAndEmpty("result");
+        lab.settle();
+        assertThat(lab.other(n1, holder).move(true).reason()).contains("is being compared with its replica");
+    }
+
+    @Test
+    void a_record_covers_the_generations_between_two_flushes() {
+        Lineage first = new Lineage("home", List.of()).next("a");
+        Lineage flushed = first.next("a");
+        Lineage sent = flushed.next("a");
+        UnflushedHomes.Mark mark = new UnflushedHomes.Mark("boot", flushed, sent.next("a"));
+        assertThat(mark.describes(sent)).isTrue();
+        assertThat(mark.describes(first)).isFalse();
+        assertThat(mark.describes(flushed.branch("b"))).isFalse();
     }
 
     @Test
