@@ -299,7 +299,7 @@
     else root.append(fresh);
     if (card && !old?.matches(".veil")) fresh.firstChild.focus(); // not a way out: who types on presses none by accident
     else if (held) (fresh.querySelector(`[data-act="${held}"]`) ?? fresh.querySelector("a, button"))?.focus();
-    if (state.notices?.length || state.outOfMemory || root.querySelector(".told")) notices().catch(() => {});
+    if (state.notices?.length || state.outOfMemory || state.usesFormerHome || root.querySelector(".told")) notices().catch(() => {});
     if (consent || asker()) askConsent().catch(() => (consent = undefined));
   }
 
@@ -311,7 +311,7 @@
   /** To all users, such as "Maintenance at 18:00". */
   async function notices() {
     const told = await import(new URL("web/told.js", base));
-    told.tell(root, [...(state.notices ?? []), ...memoryNotice()], host.lang, t("put-away"));
+    told.tell(root, [...(state.notices ?? []), ...memoryNotice(), ...formerHomeNotice()], host.lang, t("put-away"));
     host.hidden = !veiled() && quiet();
   }
 
@@ -320,6 +320,11 @@
     const { at, message, reasonMessage } = state.outOfMemory;
     const shown = t("killed", { why: inWords(reasonMessage) ?? message, time: timeOfDay(at) });
     return [{ kind: "warning", text: message, until: at, translations: { [host.lang]: shown } }];
+  }
+
+  /** `until` identifies the notice, so dismissing it applies only to this session. */
+  function formerHomeNotice() {
+    return state.usesFormerHome && !hasEnded() ? [{ kind: "warning", text: t("former-home-why"), until: state.session }] : [];
   }
 
   function pill() {
@@ -387,6 +392,7 @@
     if (editsApart() && (state.role || state.sharing?.participants.some((each) => each.here))) return t("apart");
     if ("carrelWaits" in document.documentElement.dataset) return t("owner-away");
     if (state.role) return state.role === "view" ? t("looks") : t("works");
+    if (state.usesFormerHome) return t("former-home");
     if (outdated()) return outdated() === "withdrawn" ? t("withdrawn") : t("superseded");
     return state.offersRestart ? t("outdated") : "";
   }

@@ -75,6 +75,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
 
     public final FakeUsers users = new FakeUsers();
     public volatile int capacity;
+    public volatile boolean hasMovedHomes;
     private final List<Entry> entries = new ArrayList<>();
     private final Map<SessionId, Session> sessions = new LinkedHashMap<>();
     private final Map<SessionId, Sample> samples = new HashMap<>();
@@ -103,6 +104,11 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     public FakeAgent(int capacity) {
         this.capacity = capacity;
         publish();
+    }
+
+    @Override
+    public boolean isAwayFromHome(Session session) {
+        return hasMovedHomes;
     }
 
     /// Creates an agent with the apps `faithful` and `counter` for all users, and the app `secret` for the group

@@ -372,6 +372,7 @@ public interface PageFacts {
     ///     receives the owner's name
     /// @param onEngine whether the app runs on Kubernetes or Slurm
     /// @param apiUrl the stable address, if the session runs a published API
+    /// @param usesFormerHome whether the viewer's own session runs on a node that no longer stores its files
     record ToolbarState(
             String session,
             String app,
@@ -404,5 +405,6 @@ public interface PageFacts {
             @Nullable OutOfMemoryInfo outOfMemory,
             @Nullable WorkspaceInfo workspace,
             boolean offersRestart,
-            @Nullable String apiUrl) {}
+            @Nullable String apiUrl,
+            boolean usesFormerHome) {}
 }

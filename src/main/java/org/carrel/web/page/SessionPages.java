@@ -55,7 +55,7 @@ public final class SessionPages {
         frames = new FramePages(responses, links, lookup, actions, auth, writer, visitorPages, handOver);
         unavailable = new SessionUnavailablePages(responses, links, lookup, endedPages, handOver, visitorPages, frames);
         Banners banners = responses.writer().banners();
-        ToolbarStateBuilder states = new ToolbarStateBuilder(links, lookup, banners);
+        ToolbarStateBuilder states = new ToolbarStateBuilder(links, lookup, actions, banners);
         ToolbarSharingPages sharing = new ToolbarSharingPages(links, actions);
         toolbar = new ToolbarPages(
                 lookup, actions, auth, banners, responses.writer().files(), handOver, states, sharing);

@@ -26,7 +26,7 @@ import org.carrel.web.rest.Banners;
 import org.carrel.web.rest.SessionMapper;
 
 /// Builds the state that is sent to a session's toolbar.
-record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners banners) {
+record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, SessionActions actions, Banners banners) {
 
     /// @param viewer the user who is viewing the page
     String json(Session session, View view, RequestHead head, Owner viewer) {
@@ -90,7 +90,8 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                 own
                         && verdict.isPresent()
                         && view.sample(session.id()).filter(Sample::isOutdated).isPresent(),
-                lookup.catalog().apiPathOf(session).map(portal::concat).orElse(null));
+                lookup.catalog().apiPathOf(session).map(portal::concat).orElse(null),
+                own && session.state() instanceof SessionState.Ready && !actions.isCurrent(session));
     }
 
     private List<String> roles(Session session, RequestHead head) {

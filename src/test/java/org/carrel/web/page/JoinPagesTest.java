@@ -65,6 +65,13 @@ class JoinPagesTest {
     }
 
     @Test
+    void the_toolbar_tells_the_owner_that_the_session_uses_a_former_home() {
+        assertThat(text(ada.send(at("GET", "/.carrel/state").fetch()))).contains("\"usesFormerHome\":false");
+        fixture.agent.hasMovedHomes = true;
+        assertThat(text(ada.send(at("GET", "/.carrel/state").fetch()))).contains("\"usesFormerHome\":true");
+    }
+
+    @Test
     void a_link_to_a_published_app_is_refused_to_a_user_outside_its_audience() {
         String code = createLink("{\"role\":\"work\"}");
         Audience onlyAda = new Audience(Set.of(new UserId("ada")), Set.of());
