@@ -7,5 +7,7 @@ public enum Signal {
     /// The user-defined signals terminate any program that does not handle them.
     USR1,
     USR2,
-    KILL
+    KILL,
+    /// Freezes the program. Carrel never resumes it, so `KILL` must follow.
+    STOP
 }

@@ -257,6 +257,7 @@ final class EngineSession {
             case USR1 -> 10;
             case USR2 -> 12;
             case TERM -> 15;
+            case STOP -> 19;
         };
     }
 }

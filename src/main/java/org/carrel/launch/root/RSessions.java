@@ -171,11 +171,11 @@ public final class RSessions {
                 && verify(session.pid()).filter(session::equals).isPresent();
     }
 
-    /// Sends a signal to the R process. SIGKILL also goes to all descendants. Other signals do not, because R
+    /// Sends a signal to the R process. Only SIGKILL and SIGSTOP also go to all descendants, because R
     /// manages its own children. If R has exited, nothing happens.
     void signal(RSession session, Signal signal) throws IOException {
         if (!session.boot().equals(boot)) return;
-        List<ProcStat> processTree = signal == Signal.KILL ? processTree(session) : List.of();
+        List<ProcStat> processTree = signal == Signal.KILL || signal == Signal.STOP ? processTree(session) : List.of();
         NativeCalls.signal(session.pid(), SessionSignals.number(signal), () -> isStillRunning(session));
         for (ProcStat child : processTree)
             if (child.pid() != session.pid())

@@ -30,7 +30,7 @@ record SessionSignals(String boot, Cgroups cgroups) {
 
     void send(SessionLeader leader, Signal signal) throws IOException {
         if (signal == Signal.KILL) kill(leader);
-        else send(leader, number(signal));
+        else sendToMembers(leader, signal);
     }
 
     /// Returns the Linux signal number on x86-64 and arm64.
@@ -41,12 +41,13 @@ record SessionSignals(String boot, Cgroups cgroups) {
             case USR1 -> 10;
             case USR2 -> 12;
             case TERM -> 15;
+            case STOP -> 19;
         };
     }
 
     /// Sends a signal to all processes of the session. The session's wrapper shell ignores the signal. If only that
     /// shell is running, the method therefore first waits briefly for the program to start.
-    private void send(SessionLeader leader, int signal) throws IOException {
+    private void sendToMembers(SessionLeader leader, Signal signal) throws IOException {
         long deadline = System.nanoTime() + SHORT_WAIT.toNanos();
         List<ProcStat> members = SessionProcesses.of(leader, boot);
         while (members.size() == 1 && Proc.isAlive(leader, boot) && System.nanoTime() < deadline) {
@@ -54,7 +55,10 @@ record SessionSignals(String boot, Cgroups cgroups) {
             members = SessionProcesses.of(leader, boot);
         }
         for (ProcStat member : members)
-            NativeCalls.signal(member.pid(), signal, () -> SessionProcesses.isStillMember(member, leader, boot));
+            // The shell cannot ignore SIGSTOP, and must keep running to record the exit status.
+            if (signal != Signal.STOP || !member.is(leader))
+                NativeCalls.signal(
+                        member.pid(), number(signal), () -> SessionProcesses.isStillMember(member, leader, boot));
     }
 
     /// Kills all processes of a session. The session's wrapper shell is killed last, so that it can record the exit

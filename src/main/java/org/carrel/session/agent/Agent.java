@@ -342,15 +342,26 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         return sessionSharing.change(id, by, change);
     }
 
-    /// Stops a session without giving it time to exit, because it would harm other users in the meantime.
-    public void kill(SessionId id, End reason) throws InterruptedException {
-        // The reason comes first, or the exit would count as a crash.
-        stop(id, reason);
+    /// Stops sessions without giving them time to exit, because they would harm other users in the meantime.
+    public void kill(Set<SessionId> ids, End reason) throws InterruptedException {
+        // The reason must precede the kill, or the exit would count as a crash. A busy disk can delay the event
+        // loop, so the sessions are frozen first.
+        for (SessionId id : ids) signal(id, Signal.STOP);
+        try {
+            for (SessionId id : ids) eventLoop.request(new NodeEvent.Stop(id, reason));
+        } finally {
+            for (SessionId id : ids) signal(id, Signal.KILL);
+        }
+        // Writing the reason to disk comes last, because a session would stay frozen if Carrel failed meanwhile.
+        for (SessionId id : ids) stop(id, reason);
+    }
+
+    private void signal(SessionId id, Signal signal) {
         Optional<Handle> handle = agentContext.handleOf(id);
         try {
-            if (handle.isPresent()) agentContext.launcherOf(id).signal(handle.get(), Signal.KILL);
+            if (handle.isPresent()) agentContext.launcherOf(id).signal(handle.get(), signal);
         } catch (IOException e) {
-            log.warn("could not kill session session={} cause={}", id, e.toString());
+            log.warn("could not send signal signal={} session={} cause={}", signal, id, e.toString());
         }
     }
 

@@ -322,6 +322,21 @@ abstract class ProcessContract extends LauncherContract<ProcessLauncher> {
     }
 
     @Test
+    void freezing_stops_the_program_but_not_the_shim() throws Exception {
+        LaunchSpec spec = shell("echo here; exec sleep 60");
+        Handle handle = launch(spec);
+        awaitLog(spec, "here");
+        SessionLeader leader = SessionLeader.of(handle);
+        launcher.signal(handle, Signal.STOP);
+        Await.until(
+                "the program is frozen",
+                () -> SessionProcesses.of(leader, Proc.bootId()).stream().anyMatch(it -> it.state() == 'T'));
+        assertThat(Proc.stat(leader.pid()).orElseThrow().state()).isNotEqualTo('T');
+        launcher.signal(handle, Signal.KILL);
+        assertThat(awaitEnd(handle)).isEqualTo(new WorkloadStatus.Exited(137));
+    }
+
+    @Test
     void cleaning_ends_processes_that_left_their_group() throws Exception {
         LaunchSpec spec = shell("setsid sleep 61 & echo stray $!; exec sleep 62");
         Handle handle = launch(spec);

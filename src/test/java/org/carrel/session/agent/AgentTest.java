@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.base.http.RequestId;
@@ -323,6 +324,19 @@ class AgentTest {
                     .containsExactly(Signal.INT, Signal.TERM, Signal.KILL);
             awaitTrue(() -> bench.machine.cleaned.contains(session.id()));
             awaitTrue(() -> !Files.exists(bench.run.resolve(session.id().value())));
+        }
+    }
+
+    @Test
+    void a_session_that_must_stop_at_once_is_frozen_first_and_keeps_the_reason() throws Exception {
+        bench.app("stubborn", "stubborn");
+        try (Agent agent = bench.open()) {
+            Session session = bench.startAndAwaitReady(agent, "ada", "stubborn");
+            agent.kill(Set.of(session.id()), new End.Stopped("ben"));
+            assertThat(endOf(agent, session.id())).isEqualTo(new End.Stopped("ben"));
+            assertThat(bench.machine.of(session.id()).orElseThrow().signals)
+                    .startsWith(Signal.STOP)
+                    .contains(Signal.KILL);
         }
     }
 

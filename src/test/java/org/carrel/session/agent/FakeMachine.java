@@ -323,6 +323,7 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
         synchronized (work.signals) {
             work.signals.add(signal);
         }
+        if (signal == Signal.STOP) return;
         if (List.of("stubborn", "saving").contains(work.behavior()) && signal != Signal.KILL) return;
         if (respawns.isPresent() && respawns.get().getAndUpdate(left -> Math.max(0, left - 1)) > 0) return;
         end(work, new WorkloadStatus.Exited(128 + (signal == Signal.KILL ? 9 : signal == Signal.TERM ? 15 : 2)));

@@ -59,11 +59,15 @@ final class DiskGuard implements AlertSource {
     private static final Message FILLING = Message.of("end.disk-filled", "the session was filling the disk");
     private static final Message STILL_LOW = Message.of("end.disk-low", "the disk is still nearly full");
 
+    interface Killer {
+        void kill(Set<SessionId> sessions, End reason) throws InterruptedException;
+    }
+
     private record Incident(Alert alert, Instant at) {}
 
     private final NodeName node;
     private final GuardedDisk disk;
-    private final Optional<DiskMonitor.Stopper> stopper;
+    private final Optional<Killer> killer;
     private final InstantSource time;
     private final Map<Owner, Incident> incidents = new ConcurrentHashMap<>();
     /// The directories that have been in use since the last survey. A session may end before the next one.
@@ -74,11 +78,11 @@ final class DiskGuard implements AlertSource {
     private volatile Optional<DiskSurvey> last = Optional.empty();
     private volatile FreeSpace space = new FreeSpace(0, 0);
 
-    /// @param stopper empty if the guard only raises alerts
-    DiskGuard(NodeName node, GuardedDisk disk, Optional<DiskMonitor.Stopper> stopper, InstantSource time) {
+    /// @param killer empty if the guard only raises alerts
+    DiskGuard(NodeName node, GuardedDisk disk, Optional<Killer> killer, InstantSource time) {
         this.node = node;
         this.disk = disk;
-        this.stopper = stopper;
+        this.killer = killer;
         this.time = time;
     }
 
@@ -139,14 +143,13 @@ final class DiskGuard implements AlertSource {
 
     /// @return whether any of the sessions had not been stopped before
     private boolean stop(Set<SessionId> sessions, Message why) throws InterruptedException {
-        if (stopper.isEmpty()) return false;
-        boolean isAnyNew = false;
-        for (SessionId session : sessions)
-            if (stopped.add(session)) {
-                stopper.get().stop(session, End.Idle.because(why));
-                isAnyNew = true;
-            }
-        return isAnyNew;
+        if (killer.isEmpty()) return false;
+        Set<SessionId> running = new HashSet<>(sessions);
+        running.removeAll(stopped);
+        if (running.isEmpty()) return false;
+        stopped.addAll(running);
+        killer.get().kill(running, End.Idle.because(why));
+        return true;
     }
 
     private Map<Place, Long> measure(Set<Place> places) throws InterruptedException {

@@ -18,7 +18,6 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.HomeLocator;
-import org.carrel.feature.quotas.disk.DiskMonitor;
 import org.carrel.feature.quotas.disk.HomeMeter;
 import org.carrel.feature.quotas.disk.HomeWriters;
 import org.carrel.launch.process.ProcessLauncher;
@@ -96,10 +95,10 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
 
     private DiskGuard guard(Agent agent, Path directory, boolean hasHomes, boolean hasTemporaryFiles) {
         GuardedDisk disk = new LocalDisk(agent, directory, hasHomes, hasTemporaryFiles);
-        DiskMonitor.Stopper killer = agent::kill;
-        Optional<DiskMonitor.Stopper> stopper =
+        DiskGuard.Killer killer = agent::kill;
+        Optional<DiskGuard.Killer> ifEnabled =
                 node.settings.sessions().hasDiskGuard() ? Optional.of(killer) : Optional.empty();
-        return new DiskGuard(node.settings.node().name(), disk, stopper, node.time);
+        return new DiskGuard(node.settings.node().name(), disk, ifEnabled, node.time);
     }
 
     @Override

@@ -17,7 +17,6 @@ import org.carrel.base.file.FreeSpace;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.quotas.disk.DiskMonitor;
 import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +63,8 @@ class DiskGuardTest {
 
     @BeforeEach
     void open() throws InterruptedException {
-        DiskMonitor.Stopper stopper = (session, _) -> stopped.add(session);
-        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), Optional.of(stopper), () -> now);
+        DiskGuard.Killer killer = (sessions, _) -> stopped.addAll(sessions);
+        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), Optional.of(killer), () -> now);
         guard.check();
     }
 
