@@ -48,6 +48,12 @@ final class DiskGuard implements AlertSource {
 
     /// Directories are measured only below this multiple of the reserve, because measuring is expensive.
     private static final int SURVEY_FACTOR = 4;
+    /// A user must take this fraction of the reserve to be blamed. Otherwise, the first user who saves a large
+    /// file would be blamed for a disk that somebody else has filled.
+    private static final int MIN_SHARE_DIVISOR = 4;
+    /// A fast writer must be seen in several surveys before the reserve is reached.
+    private static final int CHECKS_BEFORE_RESERVE = 4;
+
     private static final int MAX_MEASUREMENTS = 4;
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(30);
     /// Temporary files vanish with their session, but administrators must still learn what happened.
@@ -65,6 +71,9 @@ final class DiskGuard implements AlertSource {
 
     private record Incident(Alert alert, Instant at) {}
 
+    /// The user who has caused most of the loss in each of the latest surveys, with the growth in all of them.
+    private record Suspect(Owner owner, long bytes) {}
+
     private final NodeName node;
     private final GuardedDisk disk;
     private final Optional<Killer> killer;
@@ -75,6 +84,7 @@ final class DiskGuard implements AlertSource {
     /// How often each user has been stopped since the disk last had its reserve.
     private final Map<Owner, Integer> stops = new ConcurrentHashMap<>();
     private final Set<SessionId> stopped = new HashSet<>();
+    private Optional<Suspect> suspect = Optional.empty();
     private volatile Optional<DiskSurvey> last = Optional.empty();
     private volatile FreeSpace space = new FreeSpace(0, 0);
 
@@ -86,12 +96,13 @@ final class DiskGuard implements AlertSource {
         this.time = time;
     }
 
-    /// @return how much can still be written before the reserve is reached
+    /// @return how much may be written before the next check
     long check() throws InterruptedException {
         space = disk.space();
         if (!space.isLow()) forgetIncidents();
         if (space.freeBytes() >= SURVEY_FACTOR * space.reserveBytes()) {
             last = Optional.empty();
+            suspect = Optional.empty();
             known.clear();
             return space.reserveBytes() == 0 ? Long.MAX_VALUE : space.spareBytes();
         }
@@ -110,7 +121,7 @@ final class DiskGuard implements AlertSource {
             return 0;
         }
         if (!added.isEmpty()) last = Optional.of(earlier.get().with(measure(added)));
-        return space.spareBytes();
+        return space.spareBytes() / CHECKS_BEFORE_RESERVE;
     }
 
     /// Returns how much Carrel may add to the home. A user who has been stopped gets nothing of the reserve.
@@ -134,11 +145,23 @@ final class DiskGuard implements AlertSource {
         // If the next survey would end below the reserve, waiting for it would be too late.
         boolean isUrgent = space.isLow() || freeBefore - space.freeBytes() > space.spareBytes();
         Optional<DiskSurvey.Cause> cause = earlier.flatMap(survey::causeOfLossSince);
-        if (!isUrgent || cause.isEmpty()) return;
+        suspect = cause.map(this::accumulate);
+        if (!isUrgent || cause.isEmpty() || suspect.filter(this::isToBlame).isEmpty()) return;
         report(cause.get());
         Place place = cause.get().place();
         Message why = place.session().isPresent() ? FILLING : FILLING.then(DiskMonitor.DELETE_FILES);
         if (stop(writers.getOrDefault(place, Set.of()), why)) stops.merge(place.owner(), 1, Integer::sum);
+    }
+
+    private Suspect accumulate(DiskSurvey.Cause cause) {
+        Owner owner = cause.place().owner();
+        long earlierBytes =
+                suspect.filter(it -> it.owner().equals(owner)).map(Suspect::bytes).orElse(0L);
+        return new Suspect(owner, earlierBytes + cause.bytes());
+    }
+
+    private boolean isToBlame(Suspect user) {
+        return user.bytes() >= space.reserveBytes() / MIN_SHARE_DIVISOR || stops.containsKey(user.owner());
     }
 
     /// @return whether any of the sessions had not been stopped before

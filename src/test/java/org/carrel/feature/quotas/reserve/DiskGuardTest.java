@@ -108,6 +108,23 @@ class DiskGuardTest {
     }
 
     @Test
+    void a_user_may_save_a_large_file_after_root_has_filled_the_disk() throws InterruptedException {
+        free = 300;
+        guard.check();
+        write(BEN, 60);
+        assertThat(accusations()).isEmpty();
+        assertThat(stopped).isEmpty();
+    }
+
+    @Test
+    void a_user_who_keeps_writing_after_root_has_filled_the_disk_is_stopped() throws InterruptedException {
+        free = 300;
+        guard.check();
+        for (int i = 0; i < 3; i++) write(BEN, 60);
+        assertThat(stopped).containsExactly(OF_BEN);
+    }
+
+    @Test
     void files_from_before_a_session_do_not_count() throws InterruptedException {
         Place cleo = new Place(new UserId("cleo"), Path.of("/homes/cleo"), Optional.empty());
         sizes.put(cleo, 1600L);
