@@ -1,6 +1,8 @@
 package org.carrel.base.file;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The free space of a disk, and the part of it that is reserved for users to save their work (docs/adr/0140).
@@ -13,6 +15,11 @@ public record FreeSpace(long freeBytes, long reserveBytes) {
     public static FreeSpace of(Path directory, long startBytes) {
         File file = directory.toFile();
         return new FreeSpace(file.getUsableSpace(), reserveOf(file.getTotalSpace(), startBytes));
+    }
+
+    /// @throws IOException if one of the directories is missing
+    public static boolean isSameDisk(Path one, Path other) throws IOException {
+        return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
     }
 
     static long reserveOf(long totalBytes, long startBytes) {

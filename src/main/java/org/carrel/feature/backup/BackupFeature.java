@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
+import org.carrel.base.file.FreeSpace;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.config.Settings;
@@ -24,6 +25,7 @@ import org.carrel.feature.backup.service.ClusterBackup;
 import org.carrel.feature.backup.service.KeyPart;
 import org.carrel.feature.backup.service.NodeBackup;
 import org.carrel.feature.backup.service.NodeBackupSource;
+import org.carrel.feature.backup.service.ReserveKeepingWriter;
 import org.carrel.feature.backup.web.BackupResources;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeLocator;
@@ -90,7 +92,8 @@ public final class BackupFeature implements Feature {
         running.web().addRoutes(new BackupResources(archive, node.audit).routes());
 
         node.settings.of(BackupSettings.SECTION).ifPresent(settings -> {
-            BackupScheduler schedule = node.closer.add(BackupScheduler.open(plan(settings), cluster, node.time));
+            BackupScheduler.Writer writer = new ReserveKeepingWriter(cluster, () -> isLow(node, settings.to()));
+            BackupScheduler schedule = node.closer.add(BackupScheduler.open(plan(settings), writer, node.time));
             node.extensions.provide(AlertSource.class, schedule);
             running.sessions()
                     .metrics
@@ -100,6 +103,18 @@ public final class BackupFeature implements Feature {
                             Map.of(),
                             schedule::ageSeconds);
         });
+    }
+
+    /// A disk that only stores backups has no reserve.
+    private static boolean isLow(NodeContext node, Path directory) {
+        long startBytes = node.settings.http().limits().diskReserveBytes();
+        try {
+            return FreeSpace.of(directory, startBytes).isLow()
+                    && (FreeSpace.isSameDisk(directory, node.settings.stateDirectory())
+                            || FreeSpace.isSameDisk(directory, node.apps.processLauncher.homesDirectory()));
+        } catch (IOException noHomes) {
+            return false;
+        }
     }
 
     private static BackupScheduler.Plan plan(BackupSettings settings) {

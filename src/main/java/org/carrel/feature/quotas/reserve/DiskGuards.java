@@ -87,7 +87,7 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
 
     private boolean isSameDisk(Path homes, Path state) {
         try {
-            return Files.getAttribute(homes, "unix:dev").equals(Files.getAttribute(state, "unix:dev"));
+            return FreeSpace.isSameDisk(homes, state);
         } catch (IOException missing) {
             return node.settings.storage().sharedHomes().isEmpty();
         }

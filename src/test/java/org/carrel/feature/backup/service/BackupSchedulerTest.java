@@ -12,6 +12,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.carrel.feature.backup.age.AgeIdentity;
 import org.carrel.feature.backup.age.AgeInputStream;
@@ -84,6 +85,30 @@ class BackupSchedulerTest {
         now = now.plus(Duration.ofDays(1));
         scheduler.runIfDue();
         assertThat(scheduler.ageSeconds()).isEqualTo(86_400);
+    }
+
+    @Test
+    void a_backup_that_reaches_the_reserve_is_deleted_and_repeated_later() throws Exception {
+        AtomicBoolean isLow = new AtomicBoolean();
+        AtomicBoolean isTooLarge = new AtomicBoolean(true);
+        BackupScheduler.Writer writer = out -> {
+            isLow.set(isTooLarge.get());
+            out.write(new byte[ReserveKeepingWriter.CHECK_INTERVAL_BYTES]);
+            return new BackupOutcome(Completeness.COMPLETE, List.of());
+        };
+        BackupScheduler scheduler = new BackupScheduler(
+                new BackupScheduler.Plan(NIGHTLY, directory, AgeRecipient.of(key.publicText()), 2),
+                new ReserveKeepingWriter(writer, isLow::get),
+                () -> now);
+        assertThat(scheduler.runIfDue()).isFalse();
+        assertThat(names()).isEmpty();
+        assertThat(scheduler.activeAlerts().getFirst().what()).contains("below the reserve");
+
+        isTooLarge.set(false);
+        assertThat(scheduler.runIfDue()).isFalse();
+        isLow.set(false);
+        assertThat(scheduler.runIfDue()).isTrue();
+        assertThat(names()).hasSize(1);
     }
 
     @Test
