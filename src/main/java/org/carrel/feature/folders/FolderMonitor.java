@@ -218,9 +218,23 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
 
     @Override
     public long measureBytes(Owner owner) throws IOException, InterruptedException {
-        return node.apps.processLauncher.measureFolder(find(owner)
+        return node.apps.processLauncher.measureFolder(folderOf(owner));
+    }
+
+    @Override
+    public Optional<Path> directoryOf(Owner owner) {
+        return find(owner).map(folders::directory);
+    }
+
+    @Override
+    public Map<Integer, Long> measureByUid(Owner owner) throws IOException, InterruptedException {
+        return node.apps.processLauncher.measureFolderByUid(folderOf(owner));
+    }
+
+    private GroupFolder folderOf(Owner owner) throws IOException {
+        return find(owner)
                 .orElseThrow(() -> new IOException("the folder is not in the settings"))
-                .folder());
+                .folder();
     }
 
     boolean reports(String folder) {

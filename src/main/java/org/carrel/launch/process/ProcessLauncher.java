@@ -37,6 +37,7 @@ import org.carrel.launch.MemoryAccounting;
 import org.carrel.launch.MemoryControl;
 import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
+import org.carrel.launch.SharedTmp;
 import org.carrel.launch.Signal;
 import org.carrel.launch.Usage;
 import org.carrel.launch.inside.TerminalCommands;
@@ -190,6 +191,22 @@ public final class ProcessLauncher
 
     public long measureTemporaryFiles(SessionId id) throws IOException {
         return processControl.measureTemporaryFiles(id);
+    }
+
+    public Map<Integer, Long> measureFolderByUid(GroupFolder folder) throws IOException, InterruptedException {
+        return processControl.measureFolderByUid(folder);
+    }
+
+    public Map<Integer, Long> measureTmpByUid(SharedTmp tmp) throws IOException, InterruptedException {
+        return processControl.measureTmpByUid(tmp);
+    }
+
+    public Map<Integer, Long> writtenBytesByUid() throws IOException {
+        return processControl.writtenBytesByUid();
+    }
+
+    public boolean hasSeparateUids() {
+        return processControl.hasSeparateUids();
     }
 
     public SlurmRunner slurm() {

@@ -13,6 +13,7 @@ import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
+import org.carrel.launch.SharedTmp;
 import org.carrel.launch.Signal;
 import org.carrel.launch.Usage;
 import org.carrel.launch.WorkspaceScript;
@@ -203,6 +204,25 @@ public final class StarterClient implements ProcessControl {
     public long measureTemporaryFiles(SessionId id) throws IOException {
         return starter.ask(new Request.MeasureTemporaryFiles(id), Response.MeasuredFolder.class)
                 .bytes();
+    }
+
+    @Override
+    public Map<Integer, Long> measureFolderByUid(GroupFolder folder) throws IOException {
+        return bytesByUid(new Request.MeasureFolderByUid(folder));
+    }
+
+    @Override
+    public Map<Integer, Long> measureTmpByUid(SharedTmp tmp) throws IOException {
+        return bytesByUid(new Request.MeasureTmpByUid(tmp));
+    }
+
+    @Override
+    public Map<Integer, Long> writtenBytesByUid() throws IOException {
+        return bytesByUid(new Request.CountWrittenBytes());
+    }
+
+    private Map<Integer, Long> bytesByUid(Request request) throws IOException {
+        return starter.ask(request, Response.BytesByUid.class).all();
     }
 
     @Override

@@ -12,6 +12,7 @@ import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
+import org.carrel.launch.SharedTmp;
 import org.carrel.launch.Signal;
 import org.carrel.launch.Usage;
 import org.carrel.launch.WorkspaceScript;
@@ -103,6 +104,14 @@ public interface ProcessControl extends AutoCloseable {
 
     /// Returns the bytes that the temporary files of a process or container session use.
     long measureTemporaryFiles(SessionId id) throws IOException;
+
+    /// Returns the bytes that each uid's files use in a writable folder.
+    Map<Integer, Long> measureFolderByUid(GroupFolder folder) throws IOException, InterruptedException;
+
+    Map<Integer, Long> measureTmpByUid(SharedTmp tmp) throws IOException, InterruptedException;
+
+    /// Returns how much each uid's running processes have written to any disk.
+    Map<Integer, Long> writtenBytesByUid() throws IOException;
 
     @Override
     void close();

@@ -16,6 +16,7 @@ import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.GroupFolder;
+import org.carrel.launch.SharedTmp;
 import org.carrel.launch.Signal;
 import org.carrel.launch.Usage;
 import org.carrel.launch.WorkspaceScript;
@@ -79,6 +80,15 @@ public final class StarterMessages {
 
         /// The response is `MeasuredFolder`.
         record MeasureTemporaryFiles(SessionId id) implements Request {}
+
+        /// The response is `BytesByUid`.
+        record MeasureFolderByUid(GroupFolder folder) implements Request {}
+
+        /// The response is `BytesByUid`.
+        record MeasureTmpByUid(SharedTmp tmp) implements Request {}
+
+        /// The response is `BytesByUid`.
+        record CountWrittenBytes() implements Request {}
 
         /// The response is `FoundCap`.
         record FindCap(boolean isForContainers) implements Request {}
@@ -218,6 +228,12 @@ public final class StarterMessages {
         record CheckedFolder(FolderCheck.Result result) implements Response {}
 
         record MeasuredFolder(long bytes) implements Response {}
+
+        record BytesByUid(Map<Integer, Long> all) implements Response {
+            public BytesByUid {
+                all = Map.copyOf(all);
+            }
+        }
 
         record Started(SessionLeader identity) implements Response {}
 

@@ -31,6 +31,7 @@ import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.launch.SharedTmp;
 import org.carrel.launch.Signal;
 import org.carrel.launch.Usage;
 import org.carrel.launch.WorkspaceScript;
@@ -111,6 +112,9 @@ public final class StarterWire {
         CHECK_FOLDER,
         MEASURE_FOLDER,
         MEASURE_TEMPORARY_FILES,
+        MEASURE_FOLDER_BY_UID,
+        MEASURE_TMP_BY_UID,
+        COUNT_WRITTEN_BYTES,
         FIND_CAP,
         PREPARE_CAP,
         CHANGE_CGROUP,
@@ -142,6 +146,7 @@ public final class StarterWire {
         WORKSPACE_REPORT,
         CHECKED_FOLDER,
         MEASURED_FOLDER,
+        BYTES_BY_UID,
         FOUND_CAP,
         CHANGED_CGROUP
     }
@@ -195,6 +200,10 @@ public final class StarterWire {
                     writeFolder(writeEnum(out, RequestType.MEASURE_FOLDER), folder);
                 case Request.MeasureTemporaryFiles(var id) ->
                     write(writeEnum(out, RequestType.MEASURE_TEMPORARY_FILES), id.value());
+                case Request.MeasureFolderByUid(var folder) ->
+                    writeFolder(writeEnum(out, RequestType.MEASURE_FOLDER_BY_UID), folder);
+                case Request.MeasureTmpByUid(var tmp) -> writeEnum(writeEnum(out, RequestType.MEASURE_TMP_BY_UID), tmp);
+                case Request.CountWrittenBytes() -> writeEnum(out, RequestType.COUNT_WRITTEN_BYTES);
                 case Request.SendSignal(var signal, var to) ->
                     write(writeEnum(writeEnum(out, RequestType.SEND_SIGNAL), signal), to);
                 case Request.MarkReady(var identity) -> write(writeEnum(out, RequestType.MARK_READY), identity);
@@ -326,6 +335,9 @@ public final class StarterWire {
                         Optional.of(text(in)).filter(it -> !it.isEmpty()).map(AccountId::new)));
             case MEASURE_FOLDER -> new Request.MeasureFolder(groupFolder(in));
             case MEASURE_TEMPORARY_FILES -> new Request.MeasureTemporaryFiles(new SessionId(text(in)));
+            case MEASURE_FOLDER_BY_UID -> new Request.MeasureFolderByUid(groupFolder(in));
+            case MEASURE_TMP_BY_UID -> new Request.MeasureTmpByUid(readEnum(in, SharedTmp.values()));
+            case COUNT_WRITTEN_BYTES -> new Request.CountWrittenBytes();
             case START -> new Request.Start(job(in));
             case SEND_SIGNAL -> new Request.SendSignal(readEnum(in, Signal.values()), identity(in));
             case MARK_READY -> new Request.MarkReady(identity(in));
@@ -399,6 +411,13 @@ public final class StarterWire {
                     writeEnum(writeEnum(out, ResponseType.CHECKED_FOLDER), result);
                 case Response.MeasuredFolder(var size) ->
                     writeEnum(out, ResponseType.MEASURED_FOLDER).writeLong(size);
+                case Response.BytesByUid(var all) -> {
+                    writeEnum(out, ResponseType.BYTES_BY_UID).writeInt(all.size());
+                    for (var entry : all.entrySet()) {
+                        out.writeInt(entry.getKey());
+                        out.writeLong(entry.getValue());
+                    }
+                }
                 case Response.Started(var identity) -> write(writeEnum(out, ResponseType.STARTED), identity);
                 case Response.Measured(var usage) -> write(writeEnum(out, ResponseType.MEASURED), usage);
                 case Response.Found(var all) -> writeList(writeEnum(out, ResponseType.FOUND), all, StarterWire::write);
@@ -459,6 +478,7 @@ public final class StarterWire {
             case PREPARED_FOLDER -> new Response.PreparedFolder(text(in));
             case CHECKED_FOLDER -> new Response.CheckedFolder(readEnum(in, FolderCheck.Result.values()));
             case MEASURED_FOLDER -> new Response.MeasuredFolder(in.getLong());
+            case BYTES_BY_UID -> new Response.BytesByUid(bytesByUid(in));
             case STARTED -> new Response.Started(identity(in));
             case MEASURED -> new Response.Measured(usage(in));
             case FOUND -> new Response.Found(list(in, StarterWire::identity));
@@ -722,6 +742,12 @@ public final class StarterWire {
                 readBoolean(in),
                 Optional.of(Instant.ofEpochMilli(in.getLong())).filter(it -> it.toEpochMilli() > 0),
                 optionalText(in));
+    }
+
+    private static Map<Integer, Long> bytesByUid(ByteBuffer in) throws IOException {
+        Map<Integer, Long> all = new HashMap<>();
+        for (int left = count(in); left > 0; left--) all.put(in.getInt(), in.getLong());
+        return all;
     }
 
     private static Map<String, String> map(ByteBuffer in) throws IOException {

@@ -87,7 +87,11 @@ final class GroupDirectories {
     }
 
     long measure(GroupFolder folder) throws IOException, InterruptedException {
-        return FolderFiles.measure(locked(folder, () -> homes.folders().verifiedHomeOf(folder.owner())));
+        return FolderFiles.measure(verifiedDirectory(folder));
+    }
+
+    Path verifiedDirectory(GroupFolder folder) throws IOException, InterruptedException {
+        return locked(folder, () -> homes.folders().verifiedHomeOf(folder.owner()));
     }
 
     private <T> T locked(GroupFolder folder, HomeLabels.Change<T> work) throws IOException, InterruptedException {

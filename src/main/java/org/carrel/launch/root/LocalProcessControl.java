@@ -19,6 +19,7 @@ import org.carrel.launch.ContainerSpec;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
+import org.carrel.launch.SharedTmp;
 import org.carrel.launch.Signal;
 import org.carrel.launch.Usage;
 import org.carrel.launch.WorkspaceScript;
@@ -187,6 +188,21 @@ public final class LocalProcessControl implements ProcessControl {
     @Override
     public long measureTemporaryFiles(SessionId id) throws IOException {
         return FolderFiles.measure(SessionDirectory.of(directories, id).tmp());
+    }
+
+    @Override
+    public Map<Integer, Long> measureFolderByUid(GroupFolder folder) throws IOException, InterruptedException {
+        return DiskUseByUid.filesIn(groupDirectories.verifiedDirectory(folder));
+    }
+
+    @Override
+    public Map<Integer, Long> measureTmpByUid(SharedTmp tmp) throws IOException, InterruptedException {
+        return DiskUseByUid.filesIn(tmp.directory());
+    }
+
+    @Override
+    public Map<Integer, Long> writtenBytesByUid() throws IOException {
+        return DiskUseByUid.writtenBytes();
     }
 
     private List<String> mountPrefix(ProcessSpec job, SessionDirectory session, Account account, Path home)

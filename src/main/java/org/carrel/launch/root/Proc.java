@@ -111,6 +111,12 @@ public final class Proc {
         return (kilobytes + number(rollup, "SwapPss:").orElse(0)) * 1024;
     }
 
+    /// Returns how much the process and its reaped children have written to disks, or 0 if that is unknown.
+    /// Source: proc_pid_io(5).
+    static long writtenBytes(long pid) {
+        return number(pid, "io", "write_bytes:").orElse(0);
+    }
+
     /// Returns the command line, truncated to `maxBytes` bytes. The list is empty if the process has no command
     /// line.
     public static List<String> commandLine(long pid, int maxBytes) {

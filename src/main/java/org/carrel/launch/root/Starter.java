@@ -216,6 +216,10 @@ public final class Starter implements AutoCloseable {
             case Request.MeasureFolder(var folder) -> new Response.MeasuredFolder(processControl.measureFolder(folder));
             case Request.MeasureTemporaryFiles(var id) ->
                 new Response.MeasuredFolder(processControl.measureTemporaryFiles(id));
+            case Request.MeasureFolderByUid(var folder) ->
+                new Response.BytesByUid(processControl.measureFolderByUid(folder));
+            case Request.MeasureTmpByUid(var tmp) -> new Response.BytesByUid(processControl.measureTmpByUid(tmp));
+            case Request.CountWrittenBytes() -> new Response.BytesByUid(processControl.writtenBytesByUid());
             case Request.Homes() -> new Response.FoundHomes(userFiles.present());
             case Request.Pack(var user, var inUse) ->
                 stream(client, watchdog, (from, to) -> {

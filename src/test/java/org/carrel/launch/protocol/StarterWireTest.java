@@ -30,6 +30,7 @@ import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.launch.SharedTmp;
 import org.carrel.launch.Signal;
 import org.carrel.launch.Usage;
 import org.carrel.launch.WorkspaceScript;
@@ -79,6 +80,9 @@ class StarterWireTest {
                     CgroupWriter.Step.ENFORCE_LIMIT, new SessionId("k7m2p4q6r3s5t5v6"), "/sys/fs/cgroup/a"),
             new Request.MeasureFolder(new GroupFolder("lab", true)),
             new Request.MeasureTemporaryFiles(ID),
+            new Request.MeasureFolderByUid(new GroupFolder("lab", true)),
+            new Request.MeasureTmpByUid(SharedTmp.VAR_TMP),
+            new Request.CountWrittenBytes(),
             new Request.Clean(IDENTITY),
             new Request.Forget(ID),
             new Request.Pack(ADA, true),
@@ -130,6 +134,7 @@ class StarterWireTest {
             new Response.FoundCap("/sys/fs/cgroup/a"),
             new Response.ChangedCgroup(true),
             new Response.MeasuredFolder(5),
+            new Response.BytesByUid(Map.of(70_000, 5L)),
             new Response.PreparedFolder("/homes/.folders/lab"),
             new Response.Started(IDENTITY),
             new Response.Measured(new Usage(Long.MAX_VALUE, 1L << 40, 17, true)),

@@ -1,8 +1,10 @@
 package org.carrel.feature.homes.api;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
@@ -19,6 +21,12 @@ public interface AttachedHomes {
     boolean isPinned(Owner owner);
 
     long measureBytes(Owner owner) throws IOException, InterruptedException;
+
+    /// Returns the home's directory on this node, or empty if the home is not in the settings. Must not block.
+    Optional<Path> directoryOf(Owner owner);
+
+    /// Returns the bytes that each uid's files use in the home.
+    Map<Integer, Long> measureByUid(Owner owner) throws IOException, InterruptedException;
 
     /// Returns a message for each of this node's homes that a backup cannot include.
     List<String> missingFromBackup() throws InterruptedException;

@@ -1,5 +1,6 @@
 package org.carrel.feature.quotas.reserve;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
@@ -27,7 +29,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.quotas.disk.DiskMonitor;
-import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -139,7 +140,7 @@ final class DiskGuard implements AlertSource {
         long freeBefore = space.freeBytes();
         Map<Place, Long> sizes = measure(known);
         space = disk.space();
-        DiskSurvey survey = new DiskSurvey((freeBefore + space.freeBytes()) / 2, sizes);
+        DiskSurvey survey = new DiskSurvey((freeBefore + space.freeBytes()) / 2, sizes, disk.writtenBytesByUid());
         last = Optional.of(survey);
         known.retainAll(writers.keySet());
         // If the next survey would end below the reserve, waiting for it would be too late.
@@ -149,7 +150,8 @@ final class DiskGuard implements AlertSource {
         if (!isUrgent || cause.isEmpty() || suspect.filter(this::isToBlame).isEmpty()) return;
         report(cause.get());
         Place place = cause.get().place();
-        Message why = place.session().isPresent() ? FILLING : FILLING.then(DiskMonitor.DELETE_FILES);
+        boolean isInMyFiles = place instanceof Place.Home || place instanceof Place.InFolder;
+        Message why = isInMyFiles ? FILLING.then(DiskMonitor.DELETE_FILES) : FILLING;
         if (stop(writers.getOrDefault(place, Set.of()), why)) stops.merge(place.owner(), 1, Integer::sum);
     }
 
@@ -176,20 +178,20 @@ final class DiskGuard implements AlertSource {
     }
 
     private Map<Place, Long> measure(Set<Place> places) throws InterruptedException {
-        List<Place> all = List.copyOf(places);
-        List<Callable<Long>> tasks = new ArrayList<>();
-        for (Place place : all) tasks.add(() -> disk.measure(place));
+        Map<Path, List<Place>> byDirectory = places.stream().collect(Collectors.groupingBy(Place::directory));
+        List<Path> all = List.copyOf(byDirectory.keySet());
+        List<Callable<Map<Place, Long>>> tasks = new ArrayList<>();
+        for (Path directory : all) tasks.add(() -> disk.measure(byDirectory.getOrDefault(directory, List.of())));
         ExecutorService threads = Executors.newFixedThreadPool(
                 MAX_MEASUREMENTS, Thread.ofVirtual().name("survey-disk").factory());
         try {
-            List<Future<Long>> results = threads.invokeAll(tasks, SURVEY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            List<Future<Map<Place, Long>>> results =
+                    threads.invokeAll(tasks, SURVEY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             Map<Place, Long> sizes = new HashMap<>();
             for (int i = 0; i < all.size(); i++) {
-                Future<Long> result = results.get(i);
-                if (result.state() == Future.State.SUCCESS) sizes.put(all.get(i), result.resultNow());
-                else
-                    log.debug(
-                            "could not measure a directory path={}", all.get(i).directory());
+                Future<Map<Place, Long>> result = results.get(i);
+                if (result.state() == Future.State.SUCCESS) sizes.putAll(result.resultNow());
+                else log.debug("could not measure a directory path={}", all.get(i));
             }
             return sizes;
         } finally {

@@ -1,25 +1,17 @@
 package org.carrel.feature.quotas.reserve;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
 import org.carrel.base.file.FreeSpace;
-import org.carrel.domain.session.Session;
-import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.quotas.disk.HomeMeter;
-import org.carrel.feature.quotas.disk.HomeWriters;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.NodeContext;
 import org.carrel.session.agent.Agent;
@@ -27,7 +19,7 @@ import org.carrel.session.agent.Agent;
 /// Runs a `DiskGuard` for the disk of the homes and for the disk of the sessions' temporary files, which are
 /// usually the same disk.
 public final class DiskGuards implements AlertSource, AutoCloseable {
-    /// The pause between two checks is as long as a fast disk needs to reach the reserve, within these limits.
+    /// The pause between two checks is the time that a fast disk needs for what may be written, within limits.
     private static final long FAST_BYTES_PER_MILLISECOND = 2L << 20;
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
@@ -81,8 +73,8 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
         Path homes = launcher.homesDirectory();
         Path state = node.settings.stateDirectory();
         return isSameDisk(homes, state)
-                ? List.of(guard(agent, state, true, true))
-                : List.of(guard(agent, homes, true, false), guard(agent, state, false, true));
+                ? List.of(guard(agent, LocalDisk.Content.BOTH))
+                : List.of(guard(agent, LocalDisk.Content.HOMES), guard(agent, LocalDisk.Content.STATE));
     }
 
     private boolean isSameDisk(Path homes, Path state) {
@@ -93,8 +85,8 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
         }
     }
 
-    private DiskGuard guard(Agent agent, Path directory, boolean hasHomes, boolean hasTemporaryFiles) {
-        GuardedDisk disk = new LocalDisk(agent, directory, hasHomes, hasTemporaryFiles);
+    private DiskGuard guard(Agent agent, LocalDisk.Content content) {
+        GuardedDisk disk = new LocalDisk(node, agent, meter, content);
         DiskGuard.Killer killer = agent::kill;
         Optional<DiskGuard.Killer> ifEnabled =
                 node.settings.sessions().hasDiskGuard() ? Optional.of(killer) : Optional.empty();
@@ -109,59 +101,5 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
     @Override
     public void close() {
         loop.ifPresent(Loop::stop);
-    }
-
-    private final class LocalDisk implements GuardedDisk {
-        private final Agent agent;
-        private final Path directory;
-        private final boolean hasHomes;
-        private final boolean hasTemporaryFiles;
-        private final HomeWriters homeWriters;
-
-        LocalDisk(Agent agent, Path directory, boolean hasHomes, boolean hasTemporaryFiles) {
-            this.agent = agent;
-            this.directory = directory;
-            this.hasHomes = hasHomes;
-            this.hasTemporaryFiles = hasTemporaryFiles;
-            this.homeWriters = new HomeWriters(
-                    node.settings.node().name(),
-                    agent,
-                    node.apps.catalog(),
-                    node.extensions.require(HomeLocator.class));
-        }
-
-        @Override
-        public Path directory() {
-            return directory;
-        }
-
-        @Override
-        public FreeSpace space() {
-            return FreeSpace.of(directory, node.settings.http().limits().diskReserveBytes());
-        }
-
-        @Override
-        public Map<Place, Set<SessionId>> writers() {
-            Map<Place, Set<SessionId>> writers = new HashMap<>();
-            if (hasHomes)
-                homeWriters
-                        .find()
-                        .forEach((user, ids) ->
-                                writers.put(new Place(user, launcher.home(user), Optional.empty()), ids));
-            if (!hasTemporaryFiles) return writers;
-            for (Session session : agent.current().sessions().values()) {
-                Path tmp = launcher.directory(session.id()).resolve("tmp");
-                if (session.state().isLive() && Files.isDirectory(tmp))
-                    writers.put(new Place(session.owner(), tmp, Optional.of(session.id())), Set.of(session.id()));
-            }
-            return writers;
-        }
-
-        @Override
-        public long measure(Place place) throws IOException, InterruptedException {
-            return place.session().isPresent()
-                    ? launcher.measureTemporaryFiles(place.session().get())
-                    : meter.measure(place.owner()).bytes();
-        }
     }
 }

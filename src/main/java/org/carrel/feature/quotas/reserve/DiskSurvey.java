@@ -4,11 +4,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
 
 /// The free space of a disk, and the sizes of its directories at the same time.
 /// @param sizes omits the directories that could not be measured
-record DiskSurvey(long freeBytes, Map<Place, Long> sizes) {
+/// @param writtenBytes how much the processes of each uid have written so far
+record DiskSurvey(long freeBytes, Map<Place, Long> sizes, Map<Integer, Long> writtenBytes) {
     private static final long MIN_CHANGE_BYTES = 16L << 20;
 
     /// Growth beyond this multiple of the loss was offset by deletions, and may have ended long ago.
@@ -20,6 +20,7 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes) {
 
     DiskSurvey {
         sizes = Map.copyOf(sizes);
+        writtenBytes = Map.copyOf(writtenBytes);
     }
 
     /// Returns whether the free space has changed enough for a new survey. The steps shrink as the disk fills.
@@ -30,7 +31,7 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes) {
     DiskSurvey with(Map<Place, Long> added) {
         Map<Place, Long> all = new HashMap<>(sizes);
         all.putAll(added);
-        return new DiskSurvey(freeBytes, all);
+        return new DiskSurvey(freeBytes, all, writtenBytes);
     }
 
     /// Finds the owner whose growth explains more than half of the space that was lost since an earlier survey.
@@ -41,6 +42,8 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes) {
         Map<Owner, Long> byOwner = new HashMap<>();
         sizes.forEach((place, bytes) -> {
             long growth = bytes - earlier.sizes().getOrDefault(place, bytes);
+            // The members of a group folder can write to the files of other members.
+            if (place instanceof Place.InFolder folder) growth = Math.min(growth, writtenSince(earlier, folder.uid()));
             byPlace.put(place, growth);
             byOwner.merge(place.owner(), growth, Long::sum);
         });
@@ -52,5 +55,11 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes) {
                 .filter(it -> owner.equals(Optional.of(it.getKey().owner())))
                 .max(Map.Entry.comparingByValue())
                 .map(it -> new Cause(it.getKey(), it.getValue()));
+    }
+
+    /// The counter of a uid drops when one of its sessions ends.
+    private long writtenSince(DiskSurvey earlier, int uid) {
+        long before = earlier.writtenBytes().getOrDefault(uid, 0L);
+        return Math.max(0, writtenBytes.getOrDefault(uid, 0L) - before);
     }
 }

@@ -17,7 +17,8 @@ import org.carrel.base.file.FreeSpace;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.quotas.reserve.GuardedDisk.Place;
+import org.carrel.launch.GroupFolder;
+import org.carrel.launch.SharedTmp;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,13 +26,14 @@ import org.junit.jupiter.api.Test;
 class DiskGuardTest {
     private static final SessionId OF_ADA = new SessionId("a".repeat(16));
     private static final SessionId OF_BEN = new SessionId("b".repeat(16));
-    private static final Place ADA = new Place(new UserId("ada"), Path.of("/homes/ada"), Optional.empty());
-    private static final Place ADA_TMP = new Place(ADA.owner(), Path.of("/boxes/a/tmp"), Optional.of(OF_ADA));
-    private static final Place BEN = new Place(new UserId("ben"), Path.of("/homes/ben"), Optional.empty());
+    private static final Place ADA = new Place.Home(new UserId("ada"), Path.of("/homes/ada"));
+    private static final Place ADA_TMP = new Place.SessionTmp(ADA.owner(), Path.of("/boxes/a/tmp"), OF_ADA);
+    private static final Place BEN = new Place.Home(new UserId("ben"), Path.of("/homes/ben"));
 
     private final Map<Place, Set<SessionId>> inUse =
             new HashMap<>(Map.of(ADA, Set.of(OF_ADA), ADA_TMP, Set.of(OF_ADA), BEN, Set.of(OF_BEN)));
     private final Map<Place, Long> sizes = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> writtenBytes = new HashMap<>();
     private final AtomicInteger measurements = new AtomicInteger();
     private final List<SessionId> stopped = new ArrayList<>();
     private long free = 2000;
@@ -55,9 +57,16 @@ class DiskGuardTest {
         }
 
         @Override
-        public long measure(Place place) {
+        public Map<Place, Long> measure(List<Place> places) {
             measurements.incrementAndGet();
-            return sizes.getOrDefault(place, 0L) << 20;
+            Map<Place, Long> found = new HashMap<>();
+            for (Place place : places) found.put(place, sizes.getOrDefault(place, 0L) << 20);
+            return found;
+        }
+
+        @Override
+        public Map<Integer, Long> writtenBytesByUid() {
+            return writtenBytes;
         }
     }
 
@@ -126,7 +135,7 @@ class DiskGuardTest {
 
     @Test
     void files_from_before_a_session_do_not_count() throws InterruptedException {
-        Place cleo = new Place(new UserId("cleo"), Path.of("/homes/cleo"), Optional.empty());
+        Place cleo = new Place.Home(new UserId("cleo"), Path.of("/homes/cleo"));
         sizes.put(cleo, 1600L);
         inUse.put(cleo, Set.of(new SessionId("c".repeat(16))));
         free -= 1600;
@@ -165,12 +174,53 @@ class DiskGuardTest {
     }
 
     @Test
+    void growth_in_a_shared_temporary_directory_is_attributed_with_one_measurement() throws InterruptedException {
+        Place ofAda = new Place.InSharedTmp(ADA.owner(), SharedTmp.VAR_TMP, 1);
+        inUse.put(ofAda, Set.of(OF_ADA));
+        inUse.put(new Place.InSharedTmp(BEN.owner(), SharedTmp.VAR_TMP, 2), Set.of(OF_BEN));
+        measurements.set(0);
+        guard.check();
+        assertThat(measurements.get()).isOne();
+        write(ofAda, 1600);
+        assertThat(stopped).containsExactly(OF_ADA);
+        assertThat(accusations()).singleElement().asString().contains("/var/tmp");
+    }
+
+    @Test
+    void only_the_member_who_fills_a_group_folder_is_stopped() throws InterruptedException {
+        Place ofAda = joinFolder(ADA, OF_ADA, 1);
+        joinFolder(BEN, OF_BEN, 2);
+        writtenBytes.put(1, 1600L << 20);
+        write(ofAda, 1600);
+        assertThat(stopped).containsExactly(OF_ADA);
+        assertThat(accusations()).singleElement().asString().startsWith("ada ").contains("/folders/lab");
+    }
+
+    @Test
+    void a_member_is_not_blamed_for_what_another_member_appends_to_a_file() throws InterruptedException {
+        joinFolder(ADA, OF_ADA, 1);
+        Place ofBen = joinFolder(BEN, OF_BEN, 2);
+        writtenBytes.put(1, 1600L << 20);
+        write(ofBen, 1600);
+        assertThat(stopped).isEmpty();
+        assertThat(accusations()).isEmpty();
+    }
+
+    @Test
     void an_upgraded_installation_only_gets_the_alert() throws InterruptedException {
         guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), Optional.empty(), () -> now);
         guard.check();
         write(ADA, 1600);
         assertThat(accusations()).hasSize(1);
         assertThat(guard.remainingBytes(ADA.owner())).isEqualTo(Long.MAX_VALUE);
+    }
+
+    private Place joinFolder(Place home, SessionId session, int uid) throws InterruptedException {
+        GroupFolder lab = new GroupFolder("lab", true);
+        Place place = new Place.InFolder(home.owner(), Path.of("/folders/lab"), lab.owner(), uid);
+        inUse.put(place, Set.of(session));
+        guard.check();
+        return place;
     }
 
     private SessionId start(Place home, String letter) throws InterruptedException {
