@@ -457,6 +457,9 @@ scenario_packages() {
 # Stop a user who writes without end, and let the user recover through My files.
 scenario_disk_quota() { junit DiskQuotaTest; }
 
+# Fill a 2 GiB disk with default settings: a student at home, in /tmp and in a group folder, and then root.
+scenario_disk_reserve() { need_root && junit DiskReserveScenarioTest; }
+
 # Keep two nodes' load history over restarts, and save screenshots of a week's charts.
 scenario_load_history() { junit LoadHistoryTest; }
 
