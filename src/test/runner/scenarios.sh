@@ -116,7 +116,7 @@ scenario_power_cut() { junit PowerCutTest "away=$(size 60 1)" "users=$(size 20 2
 scenario_machine_faults() { junit MachineFaultsTest ${small:+rounds=1 seconds=15}; }
 
 # Work at random on three nodes under random faults for 30 minutes. seed=NUMBER repeats a run.
-scenario_random_faults() { junit RandomFaultsTest "minutes=$(size 30 2)"; }
+scenario_random_faults() { junit RandomFaultsTest "minutes=$(size 30 0)" "actions=$(size 30 10)"; }
 
 # Restore a backup on three emptied nodes.
 scenario_cluster_restore() { junit ClusterInUseTest; }

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// The run continues after a violation, and lists all violations at the end. The output has the action log, followed
 /// by the nodes' logs. The parameters are:
 ///
-/// - `minutes`: the duration.
+/// - `minutes`: the duration. The run continues until every fault has struck once.
+/// - `actions`: the number of random actions at each gateway during a fault.
 /// - `seed`: repeats the faults of an earlier run, and its actions as long as the nodes give the same responses.
 /// - `faults`: some of the faults, such as `PARTITION,FULL_DISK`.
 /// - `from`: a built checkout of another version to test, 0.10.0 or later.
@@ -36,6 +37,8 @@ class RandomFaultsTest {
     private final long seed = Long.getLong("carrel.seed", System.currentTimeMillis());
     /// Chooses the faults. The actions have their own generator, because their choices depend on the responses.
     private final Random random = new Random(seed);
+
+    private final List<Fault> faults = selectedFaults();
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
@@ -52,6 +55,7 @@ class RandomFaultsTest {
                 Log.line("%d violations", scenario.checks.violations().size());
                 for (String violation : scenario.checks.violations()) Log.line("%s", violation);
             }
+            assertThat(scenario.struck).as("the faults that have struck").containsAll(faults);
             assertThat(scenario.checks.violations())
                     .as("the violations with seed=%d", seed)
                     .isEmpty();
@@ -59,11 +63,13 @@ class RandomFaultsTest {
     }
 
     private void play(Cluster cluster, Scenario scenario, Duration duration) throws Exception {
-        Instant start = Instant.now();
+        Instant end = Instant.now().plus(duration);
         scenario.populate();
-        for (List<Fault> due = new ArrayList<>(); Instant.now().isBefore(start.plus(duration)); ) {
+        List<Fault> due = new ArrayList<>();
+        while (scenario.model.round < faults.size() || Instant.now().isBefore(end)) {
             if (due.isEmpty()) {
-                due.addAll(shuffledFaults());
+                due.addAll(faults);
+                Collections.shuffle(due, random);
                 Gateway at = scenario.anyGateway();
                 if (due.contains(Fault.OLDER_BACKUP))
                     scenario.checks.retry(() -> {
@@ -77,13 +83,10 @@ class RandomFaultsTest {
         scenario.finish();
     }
 
-    private List<Fault> shuffledFaults() {
+    private static List<Fault> selectedFaults() {
         String selected = System.getProperty("carrel.faults", "");
-        List<Fault> faults = new ArrayList<>(
-                selected.isEmpty()
-                        ? List.of(Fault.values())
-                        : Stream.of(selected.split(",")).map(Fault::valueOf).toList());
-        Collections.shuffle(faults, random);
-        return faults;
+        return selected.isEmpty()
+                ? List.of(Fault.values())
+                : Stream.of(selected.split(",")).map(Fault::valueOf).toList();
     }
 }

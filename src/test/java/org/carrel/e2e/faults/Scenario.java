@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.e2e.faults.Checks.Check;
 import org.carrel.e2e.faults.Gateway.Refused;
@@ -14,7 +16,7 @@ import org.carrel.e2e.faults.Picker.NotApplicable;
 
 /// Plays the rounds of `random-faults`. Each round has a fault, random actions, the repair, and the checks.
 final class Scenario {
-    private static final int ACTIONS_PER_GATEWAY = 30;
+    private static final int ACTIONS_PER_GATEWAY = Integer.getInteger("carrel.actions", 30);
     private static final int MAX_ATTEMPTS = 4;
     private static final List<Action> LOTTERY = Stream.of(Action.values())
             .flatMap(it -> Collections.nCopies(it.weight, it).stream())
@@ -45,6 +47,8 @@ final class Scenario {
     final LongSessions longSessions;
     /// How often each action was acknowledged.
     final Map<Action, Integer> acknowledged = new EnumMap<>(Action.class);
+    /// The faults that have struck so far.
+    final Set<Fault> struck = EnumSet.noneOf(Fault.class);
 
     private final Cluster cluster;
 
@@ -95,6 +99,7 @@ final class Scenario {
         leaveWorkInFlight(victim);
         List<Gateway> gateways = fault.inject(cluster, victim, pick.random());
         Log.line("the fault has struck");
+        struck.add(fault);
         model.fault = fault;
         if (!fault.sparesSessions()) folders.forgetSessionOn(victim);
         if (fault.destroysDisk()) forgetUnreplicatedData();
