@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -26,6 +28,7 @@ public final class ThreeMachines implements AutoCloseable {
     public static final List<Integer> NUMBERS = List.of(1, 2, 3);
     static final Path DIARY = Path.of("src/test/resources/link/diary");
     private static final Duration TIMEOUT = Duration.ofMinutes(8);
+    private static final String SET_BOOT_ID = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
 
     public final VirtualLan lan = new VirtualLan(3, 0);
     /// The users in addition to ada, ben and admin.
@@ -121,6 +124,15 @@ public final class ThreeMachines implements AutoCloseable {
             all.forEach(ProcessHandle::destroyForcibly);
             return all.isEmpty();
         });
+    }
+
+    /// Gives the node a new boot ID at its next start. Otherwise, Carrel takes a power failure for a restart.
+    public void changeBootId(int number) throws IOException {
+        Path file = Files.writeString(node(number).state().resolve("boot-id"), UUID.randomUUID() + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        String network = "--net=" + lan.namespace(number);
+        node(number).commandPrefix =
+                List.of("nsenter", network, "unshare", "--mount", "sh", "-c", SET_BOOT_ID, file.toString());
     }
 
     /// Polls a slow condition once a second for at most `TIMEOUT`.

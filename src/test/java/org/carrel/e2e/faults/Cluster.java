@@ -134,6 +134,7 @@ final class Cluster implements AutoCloseable {
     void cutPower(Gateway node) throws Exception {
         machines.cutPower(node.number());
         diskOf(node).cutPower();
+        machines.changeBootId(node.number());
     }
 
     void powerOn(Gateway node) throws Exception {
