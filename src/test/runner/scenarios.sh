@@ -7,7 +7,7 @@
 RECORDERS='record-release survival-picture'
 # With --jobs, the scenarios of one line run one after the other. They share the machine's swap, the Debian systems in
 # the cache, or a conda environment, or they would overload the machine together.
-SERIAL='ordinary-week sleep swap full-node
+SERIAL='ordinary-week sleep swap full-node random-faults
 kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines-mixed
 package tutorial setup
 editors rstudio rstudio-class rstudio-drain

@@ -88,27 +88,40 @@ record AppSession(Gateway gateway, String token, String id, String node) {
         return run("true");
     }
 
+    JsonNode show() throws Exception {
+        return gateway.get(token, "sessions/" + id).require().json();
+    }
+
+    /// Only a request body counts as input. The app does not read the body, so its response is ignored.
+    void sendInput() throws IOException {
+        send("POST", "input", "true");
+    }
+
     String run(String command) throws Exception {
-        int port = gateway.node().port;
-        String host = id + ".localhost:" + port;
-        RawHttp response = RawHttp.send(
-                port,
-                host,
-                "GET",
-                "/",
-                "",
-                "X-Command: " + command,
-                "Authorization: Bearer " + token,
-                "Origin: http://" + host);
+        RawHttp response = send("GET", "", command);
         if (!response.statusLine().contains(" 200 "))
             throw new Refused("the app responded " + response.statusLine() + " " + response.body());
         return response.body();
     }
 
+    private RawHttp send(String method, String body, String command) throws IOException {
+        int port = gateway.node().port;
+        String host = id + ".localhost:" + port;
+        return RawHttp.send(
+                port,
+                host,
+                method,
+                "/",
+                body,
+                "X-Command: " + command,
+                "Authorization: Bearer " + token,
+                "Origin: http://" + host);
+    }
+
     private void await(String wanted) throws Exception {
         long start = System.nanoTime();
         while (true) {
-            JsonNode session = gateway.get(token, "sessions/" + id).require().json();
+            JsonNode session = show();
             String state = session.get("state").asText();
             if (state.equals(wanted)) return;
             if (state.equals("ended") || System.nanoTime() - start > TIMEOUT.toNanos())

@@ -91,7 +91,7 @@ final class Folders {
                 .toList();
     }
 
-    private AppSession sessionOn(Gateway node) throws Exception {
+    AppSession sessionOn(Gateway node) throws Exception {
         if (!sessions.containsKey(node)) {
             Map<String, ?> request = Map.of("app", Settings.OPEN_APP, "name", node.toString(), "node", node.toString());
             sessions.put(node, AppSession.open(node, node.node().token(Cluster.OBSERVER), request));

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.TemporarySwap;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,10 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// - `seed`: repeats the faults of an earlier run, and its actions as long as the nodes give the same responses.
 /// - `faults`: some of the faults, such as `PARTITION,FULL_DISK`.
 /// - `from`: a built checkout of another version to test, 0.10.0 or later.
+/// - `sleep`: `false` for a version without sleeping sessions, or for a machine that cannot turn on swap.
 /// - `timeout`: the seconds that the nodes get to reach the right state.
 @LongScenario("random-faults")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.FAKETIME, Thing.PERL, Thing.RSYNC, Thing.LOOP_DEVICE, Thing.PYTHON})
 class RandomFaultsTest {
+    private static final long SWAP_BYTES = 1L << 30;
 
     private final long seed = Long.getLong("carrel.seed", System.currentTimeMillis());
     /// Chooses the faults. The actions have their own generator, because their choices depend on the responses.
@@ -45,7 +48,8 @@ class RandomFaultsTest {
     void no_file_is_lost_and_no_revoked_right_returns(@TempDir Path directory) throws Exception {
         Log.line("seed=%d", seed);
         String from = System.getProperty("carrel.from", "");
-        try (Cluster cluster = new Cluster(directory)) {
+        try (var _ = SleepingSessions.IS_ENABLED ? TemporarySwap.of(SWAP_BYTES) : null;
+                Cluster cluster = new Cluster(directory)) {
             Scenario scenario = new Scenario(cluster, new Random(random.nextLong()));
             cluster.start(from.isEmpty() ? List.of() : List.of(from + "/carrel"), scenario.settings.state.text());
             try {

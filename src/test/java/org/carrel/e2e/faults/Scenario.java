@@ -51,6 +51,7 @@ final class Scenario {
     final Set<Fault> struck = EnumSet.noneOf(Fault.class);
 
     private final Cluster cluster;
+    private final SleepingSessions sleepers;
 
     Scenario(Cluster cluster, Random random) {
         this.cluster = cluster;
@@ -64,6 +65,7 @@ final class Scenario {
         homes = new Homes(model, pick);
         uploads = new SlowUploads(homes);
         folders = new Folders(cluster, model);
+        sleepers = new SleepingSessions(folders);
         apps = new Apps(model, pick);
         content = new Content(cluster, model, pick);
         courses = new Courses(cluster, model, pick);
@@ -96,6 +98,7 @@ final class Scenario {
 
     void round(Fault fault, Gateway victim) throws Exception {
         Log.line("---- round %d: %s at %s", ++model.round, fault, victim);
+        checks.await(() -> sleepers.awakeOn(victim));
         leaveWorkInFlight(victim);
         List<Gateway> gateways = fault.inject(cluster, victim, pick.random());
         Log.line("the fault has struck");
@@ -112,6 +115,7 @@ final class Scenario {
         fault.repair(cluster, victim);
         model.fault = Fault.NONE;
         Log.line("the fault is repaired");
+        if (fault.sparesSessions()) checks.await(() -> sleepers.stillAsleepOn(victim));
         check();
         if (fault.destroysDisk()) checks.retry(() -> acceptLostHomes(victim));
     }

@@ -33,11 +33,11 @@ final class Settings {
         }
 
         String text() {
-            return app(notesApp(), "files: true")
-                    + app(OPEN_APP, "files: false")
+            return sleepingApp(notesApp(), "files: true")
+                    + sleepingApp(OPEN_APP, "files: false")
                     + "  %s: {kind: vscode, command: [/bin/true], groups: [admin]}\n".formatted(EDITOR_APP)
                     + Jobs.APP
-                    + app(restrictedApp(), "groups: [" + (admitsStaff ? Account.STAFF : "board") + "]")
+                    + sleepingApp(restrictedApp(), "groups: [" + (admitsStaff ? Account.STAFF : "board") + "]")
                     + Cluster.MAIL_SETTINGS
                     + """
                     teaching: {groups: [publishers]}
@@ -64,6 +64,10 @@ final class Settings {
 
     static String app(String name, String more) {
         return "  " + name + ": " + AppSession.appSettings(more) + "\n";
+    }
+
+    private static String sleepingApp(String name, String more) {
+        return app(name, more + SleepingSessions.SETTING);
     }
 
     String renameApps(Gateway at) throws Exception {
