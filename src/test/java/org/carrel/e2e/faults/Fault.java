@@ -12,6 +12,8 @@ enum Fault {
     KILL,
     /// All processes end, and the data that has not reached the disk is discarded.
     POWER_CUT,
+    /// The power fails just after files that are still in memory have reached their replica.
+    POWER_CUT_AFTER_TRANSFER,
     SKEWED_CLOCK,
     FULL_DISK,
     REPLACED_DISK,
@@ -21,7 +23,8 @@ enum Fault {
     private static final List<Duration> CLOCK_OFFSETS =
             List.of(Duration.ofMinutes(-10), Duration.ofMinutes(10), Duration.ofHours(-2), Duration.ofHours(2));
 
-    /// @return one gateway for each part of the cluster that users can work with during the fault
+    /// @return one gateway for each part of the cluster that users can work with during the fault. In a
+    ///     partition, the victim is the first
     List<Gateway> inject(Cluster cluster, Gateway victim, Random random) throws Exception {
         Gateway survivor = cluster.allBut(victim).get(random.nextInt(2));
         Gateway either = random.nextBoolean() ? victim : survivor;
@@ -36,7 +39,7 @@ enum Fault {
                 cluster.awaitMissed(victim);
                 yield List.of(survivor);
             }
-            case POWER_CUT, REPLACED_DISK, OLDER_BACKUP -> {
+            case POWER_CUT, POWER_CUT_AFTER_TRANSFER, REPLACED_DISK, OLDER_BACKUP -> {
                 cluster.cutPower(victim);
                 cluster.awaitMissed(victim);
                 if (destroysDisk()) cluster.replaceDisk(victim);
@@ -59,7 +62,7 @@ enum Fault {
         switch (this) {
             case NONE -> {}
             case PARTITION -> cluster.reconnect();
-            case KILL, POWER_CUT, REPLACED_DISK -> cluster.powerOn(victim);
+            case KILL, POWER_CUT, POWER_CUT_AFTER_TRANSFER, REPLACED_DISK -> cluster.powerOn(victim);
             case SKEWED_CLOCK -> cluster.setClock(victim, Duration.ZERO);
             case FULL_DISK -> cluster.diskOf(victim).free();
             case OLDER_BACKUP -> {

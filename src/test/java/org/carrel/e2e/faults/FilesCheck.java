@@ -51,7 +51,6 @@ record FilesCheck(Cluster cluster, Model model) {
         return violations;
     }
 
-    /// Users see their replicas as the earlier versions in My files.
     List<String> filesWithoutReplica() throws Exception {
         Gateway at = cluster.gateways.getFirst();
         List<String> violations = new ArrayList<>();
@@ -59,13 +58,18 @@ record FilesCheck(Cluster cluster, Model model) {
             for (var file : account.files.entrySet()) {
                 if (account.replicatedFiles.contains(file.getKey())) continue;
                 String content = Homes.route("/content", file.getValue());
-                Optional<String> version = Homes.versionParameter(at, account, file.getValue());
-                if (version.isPresent() && isIntact(at.get(account, content + version.get()), file.getKey()))
+                if (isInReplica(at, account, file.getKey(), file.getValue()))
                     account.replicatedFiles.add(file.getKey());
                 else if (isIntact(at.get(account, content), file.getKey()))
                     violations.add(file.getKey() + " of " + account + " gets no replica");
             }
         return violations;
+    }
+
+    /// Users see their replicas as the earlier versions in My files.
+    static boolean isInReplica(Gateway at, Account account, String file, String path) throws Exception {
+        Optional<String> version = Homes.versionParameter(at, account, path);
+        return version.isPresent() && isIntact(at.get(account, Homes.route("/content", path) + version.get()), file);
     }
 
     List<String> homesWithoutReplica() throws Exception {

@@ -160,7 +160,7 @@ final class Homes {
         return at.get(user, "homes/" + user.name).require().json().has("silentSince");
     }
 
-    private static String switchToReplica(Gateway at, Account user) throws Exception {
+    static String switchToReplica(Gateway at, Account user) throws Exception {
         user.isRelocated = true;
         return "switched " + user + " to the replica: "
                 + at.send(user, "POST", "homes/" + user.name + "/restore", Map.of())

@@ -52,6 +52,7 @@ final class Scenario {
 
     private final Cluster cluster;
     private final SleepingSessions sleepers;
+    private final Resident resident;
 
     Scenario(Cluster cluster, Random random) {
         this.cluster = cluster;
@@ -63,6 +64,7 @@ final class Scenario {
         jobs = new Jobs(cluster, model, pick);
         departures = new Departures(cluster, model, pick);
         homes = new Homes(model, pick);
+        resident = new Resident(cluster, model, homes);
         uploads = new SlowUploads(homes);
         folders = new Folders(cluster, model);
         sleepers = new SleepingSessions(folders);
@@ -80,6 +82,7 @@ final class Scenario {
         Gateway at = anyGateway();
         checks.retry(() -> content.create(at));
         checks.retry(() -> content.publishScript(at));
+        checks.retry(() -> resident.createHome(at));
         repeat(at, 4, Action.ADD_USER, Action.WRITE_FILE, Action.START_LONG_SESSION, Action.START_JOB);
         repeat(at, 1, Action.UPLOAD_FOLDER, Action.WRITE_PIN, Action.SET_SCHEDULE, Action.PUBLISH, Action.PLAN_COURSE);
         repeat(at, 2, Action.ENROLL, Action.CHANGE_AUDIENCE);
@@ -98,8 +101,7 @@ final class Scenario {
 
     void round(Fault fault, Gateway victim) throws Exception {
         Log.line("---- round %d: %s at %s", ++model.round, fault, victim);
-        checks.await(() -> sleepers.awakeOn(victim));
-        leaveWorkInFlight(victim);
+        prepare(fault, victim);
         List<Gateway> gateways = fault.inject(cluster, victim, pick.random());
         Log.line("the fault has struck");
         struck.add(fault);
@@ -108,7 +110,10 @@ final class Scenario {
         if (fault.destroysDisk()) forgetUnreplicatedData();
         for (int done = 0; done < ACTIONS_PER_GATEWAY * gateways.size(); )
             if (perform(pick.any(LOTTERY), pick.any(gateways))) done++;
-        if (fault == Fault.PARTITION) compete(gateways);
+        if (fault == Fault.PARTITION) {
+            checks.retry(() -> resident.switchToReplica(gateways.getLast()));
+            compete(gateways);
+        }
         uploads.finishAll().forEach(checks::report);
         // Only a partition excuses a revocation that waits for the repair.
         if (fault != Fault.PARTITION) checks.await(() -> longSessions.staleRights(gateways));
@@ -116,8 +121,19 @@ final class Scenario {
         model.fault = Fault.NONE;
         Log.line("the fault is repaired");
         if (fault.sparesSessions()) checks.await(() -> sleepers.stillAsleepOn(victim));
+        checks.await(resident::wrongSessions, resident::unreportedSession);
         check();
         if (fault.destroysDisk()) checks.retry(() -> acceptLostHomes(victim));
+    }
+
+    private void prepare(Fault fault, Gateway victim) throws Exception {
+        if (fault == Fault.PARTITION || fault == Fault.POWER_CUT_AFTER_TRANSFER)
+            checks.await(() -> resident.moveTo(victim));
+        if (fault == Fault.PARTITION) checks.retry(() -> resident.startSession(victim));
+        checks.await(() -> sleepers.awakeOn(victim));
+        // Other work would cause transfers to the victim, and each transfer flushes its disk.
+        if (fault == Fault.POWER_CUT_AFTER_TRANSFER) checks.retry(() -> resident.writeUntilReplicated(victim));
+        else leaveWorkInFlight(victim);
     }
 
     /// Follows the alert about homes that were destroyed before their first replica, which later backups would
@@ -198,6 +214,7 @@ final class Scenario {
         List<Value> values = new ArrayList<>(content.values());
         values.add(folders.content);
         List<Check> data = new ArrayList<>(List.of(folders::missingFiles, departures::erasedWork));
+        data.add(resident::missingFiles);
         for (Assignment assignment : assignments.current()) {
             Gateway at = anyGateway();
             data.add(() -> assignment.violations(at, model));
@@ -206,13 +223,14 @@ final class Scenario {
         for (Value value : values) data.add(() -> value.violations(cluster));
         checks.files(data.toArray(Check[]::new));
         checks.replicas();
-        checks.await(this::sharedFilesWithoutReplica);
+        checks.await(this::otherFilesWithoutReplica);
         values.forEach(Value::settle);
         departures.settle();
+        resident.settle();
     }
 
-    private List<String> sharedFilesWithoutReplica() throws Exception {
-        List<String> owners = new ArrayList<>(List.of("_data.folder." + Folders.WRITABLE));
+    private List<String> otherFilesWithoutReplica() throws Exception {
+        List<String> owners = new ArrayList<>(List.of(Resident.NAME, "_data.folder." + Folders.WRITABLE));
         for (Assignment assignment : assignments.current())
             if (!assignment.collections.isEmpty()) owners.add("_data.course." + assignment.course.id());
         return FilesCheck.withoutReplica(cluster.gateways.getFirst(), owners);

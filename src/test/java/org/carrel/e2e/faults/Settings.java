@@ -34,6 +34,8 @@ final class Settings {
 
         String text() {
             return sleepingApp(notesApp(), "files: true")
+                    + app(Resident.AWAKE_APP, "files: true")
+                    + sleepingApp(Resident.SLEEPING_APP, "files: true")
                     + sleepingApp(OPEN_APP, "files: false")
                     + "  %s: {kind: vscode, command: [/bin/true], groups: [admin]}\n".formatted(EDITOR_APP)
                     + Jobs.APP
