@@ -83,11 +83,20 @@ final class Content {
 
     String writePin(Gateway at) throws Exception {
         String rows = "rows" + model.nextNumber();
-        String manifest = manifest(Map.of("appmode", "static", "content_category", "pin"));
         return data.change(at, rows, () -> {
-            Apps.deploy(at, key, pin, Map.of("manifest.json", manifest, "index.html", "pin", "data.txt", rows));
+            Apps.deploy(at, key, pin, pinFiles(rows));
             return rows;
         });
+    }
+
+    static Map<String, String> pinFiles(String rows) {
+        String manifest = manifest(Map.of("appmode", "static", "content_category", "pin"));
+        return Map.of("manifest.json", manifest, "index.html", "pin", "data.txt", rows);
+    }
+
+    /// The observer's token for publishing.
+    String key() {
+        return key;
     }
 
     /// Versions may get new numbers after a partition, so the action leaves partitions out.

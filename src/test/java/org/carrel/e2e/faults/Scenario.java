@@ -53,6 +53,7 @@ final class Scenario {
     private final Cluster cluster;
     private final SleepingSessions sleepers;
     private final Resident resident;
+    private final ContestedPin contestedPin;
 
     Scenario(Cluster cluster, Random random) {
         this.cluster = cluster;
@@ -70,6 +71,7 @@ final class Scenario {
         sleepers = new SleepingSessions(folders);
         apps = new Apps(model, pick);
         content = new Content(cluster, model, pick);
+        contestedPin = new ContestedPin(cluster, model, checks, content);
         courses = new Courses(cluster, model, pick);
         assignments = new Assignments(model, pick, courses, homes);
         settings = new Settings(cluster, model);
@@ -121,7 +123,10 @@ final class Scenario {
         model.fault = Fault.NONE;
         Log.line("the fault is repaired");
         if (fault.sparesSessions()) checks.await(() -> sleepers.stillAsleepOn(victim));
-        checks.await(resident::wrongSessions, resident::unreportedSession);
+        if (fault == Fault.PARTITION) {
+            checks.await(resident::wrongSessions, resident::unreportedSession);
+            contestedPin.check();
+        }
         check();
         if (fault.destroysDisk()) checks.retry(() -> acceptLostHomes(victim));
     }
@@ -129,7 +134,10 @@ final class Scenario {
     private void prepare(Fault fault, Gateway victim) throws Exception {
         if (fault == Fault.PARTITION || fault == Fault.POWER_CUT_AFTER_TRANSFER)
             checks.await(() -> resident.moveTo(victim));
-        if (fault == Fault.PARTITION) checks.retry(() -> resident.startSession(victim));
+        if (fault == Fault.PARTITION) {
+            checks.retry(() -> resident.startSession(victim));
+            contestedPin.create(victim);
+        }
         checks.await(() -> sleepers.awakeOn(victim));
         // Other work would cause transfers to the victim, and each transfer flushes its disk.
         if (fault == Fault.POWER_CUT_AFTER_TRANSFER) checks.retry(() -> resident.writeUntilReplicated(victim));
@@ -166,6 +174,7 @@ final class Scenario {
             for (int i = 0; i < 3; i++) perform(rivals.getFirst(), order.getFirst());
             perform(pick.any(rivals), order.getLast());
         }
+        contestedPin.compete(pick.oneIn(2) ? gateways : gateways.reversed());
     }
 
     private void insist(Gateway at, Action... actions) throws Exception {
