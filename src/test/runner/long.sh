@@ -100,6 +100,28 @@ from_each_release() { # the command, which gets from=DIRECTORY as its last argum
     done
 }
 
+# Runs a command once for each bug in src/test/sim/mutants/faults, or for the one that the parameter `planted` names.
+# The bug is planted in a copy of the last commit.
+with_each_planted_bug() { # the command, which also gets from=DIRECTORY, faults=FAULT and expect=VIOLATION
+    need_packages patch
+    selected=$(printf %s "$parameters" | sed -n 's/.* -Dcarrel\.planted=\([^ ]*\).*/\1/p')
+    bugs=$ROOT/src/test/sim/mutants/faults
+    [ "$selected" = all ] || [ -f "$bugs/$selected.patch" ] || die "there is no bug named \"$selected\" in $bugs"
+    for bug in "$bugs"/*.patch; do
+        bug_name=$(basename "$bug" .patch)
+        [ "$selected" = all ] || [ "$selected" = "$bug_name" ] || continue
+        say "planting the bug $bug_name"
+        rm -rf "$CACHE/planted"
+        mkdir "$CACHE/planted"
+        git -C "$ROOT" archive HEAD | tar -x -C "$CACHE/planted"
+        patch -s -d "$CACHE/planted" -p1 <"$bug" || die "the patch $bug_name no longer applies"
+        "$CACHE/planted/carrel" build
+        found_by=$(sed -n 's/^Found by the fault //p' "$bug")
+        "$@" "from=$CACHE/planted" "faults=${found_by%%:*}" "expect=${found_by#*: }"
+        keep_class_logs "$bug_name"
+    done
+}
+
 # The next run of the same classes overwrites their logs.
 keep_class_logs() { # $1: the name of this run
     for log in "$CLASS_LOGS"/*Test-output.txt; do

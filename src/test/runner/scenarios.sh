@@ -115,8 +115,13 @@ scenario_power_cut() { junit PowerCutTest "away=$(size 60 1)" "users=$(size 20 2
 # Lose packets, freeze and kill nodes, move clocks and damage records on three nodes.
 scenario_machine_faults() { junit MachineFaultsTest ${small:+rounds=1 seconds=15}; }
 
-# Work at random on three nodes under random faults for 30 minutes. seed=NUMBER repeats a run.
-scenario_random_faults() { junit RandomFaultsTest "minutes=$(size 30 0)" "actions=$(size 30 10)"; }
+# Work at random on three nodes under every fault for 30 minutes. seed=NUMBER repeats a run; planted=all plants bugs.
+scenario_random_faults() {
+    case $parameters in
+    *' -Dcarrel.planted='*) with_each_planted_bug junit RandomFaultsTest minutes=0 actions=5 ;;
+    *) junit RandomFaultsTest "minutes=$(size 30 0)" "actions=$(size 30 10)" ;;
+    esac
+}
 
 # Restore a backup on three emptied nodes.
 scenario_cluster_restore() { junit ClusterInUseTest; }

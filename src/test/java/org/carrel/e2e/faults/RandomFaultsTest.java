@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// - `from`: a built checkout of another version to test, 0.10.0 or later.
 /// - `sleep`: `false` for a version without sleeping sessions, or for a machine that cannot turn on swap.
 /// - `timeout`: the seconds that the nodes get to reach the right state.
+/// - `planted`: `all`, or the name of a patch in `src/test/sim/mutants/faults`. The runner plants each bug,
+///   and sets `expect` to a part of the violation that the run must find.
 @LongScenario("random-faults")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.FAKETIME, Thing.PERL, Thing.RSYNC, Thing.LOOP_DEVICE, Thing.PYTHON})
 class RandomFaultsTest {
@@ -60,9 +62,10 @@ class RandomFaultsTest {
                 for (String violation : scenario.checks.violations()) Log.line("%s", violation);
             }
             assertThat(scenario.struck).as("the faults that have struck").containsAll(faults);
-            assertThat(scenario.checks.violations())
-                    .as("the violations with seed=%d", seed)
-                    .isEmpty();
+            var violations = assertThat(scenario.checks.violations()).as("the violations with seed=%d", seed);
+            String expected = System.getProperty("carrel.expect", "");
+            if (expected.isEmpty()) violations.isEmpty();
+            else violations.anyMatch(it -> it.contains(expected), expected);
         }
     }
 

@@ -51,6 +51,17 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
     /// @param scratch an empty directory
     /// @throws AssertionError if the patch no longer applies or compiles
     Optional<String> brokenBy(Path scratch) throws Exception {
+        return brokenWith(patchedClasses(scratch));
+    }
+
+    /// Checks a bug that only a long scenario can find.
+    /// @throws AssertionError if the patch no longer applies or compiles
+    static void requireCompiles(Path file, Path scratch) throws IOException {
+        new PlantedBug(file.getFileName().toString(), Void.class, 0, "", Files.readString(file))
+                .patchedClasses(scratch);
+    }
+
+    private Path patchedClasses(Path scratch) throws IOException {
         List<Path> sources = new ArrayList<>();
         for (String diff : diffs()) {
             Matcher path = FILE.matcher(diff);
@@ -61,7 +72,7 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
         }
         Path classes = Files.createDirectories(scratch.resolve("classes"));
         compile(sources, classes);
-        return brokenWith(classes);
+        return classes;
     }
 
     /// Returns one diff for each patched file.

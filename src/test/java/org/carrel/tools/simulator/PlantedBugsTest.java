@@ -51,6 +51,15 @@ class PlantedBugsTest {
         assertFoundIfChanged("planted-content-bugs", bugs, scratch);
     }
 
+    /// `./carrel test --long random-faults planted=all` shows that these bugs are found.
+    @Test
+    @Tag("slow")
+    void every_planted_bug_for_random_faults_still_compiles(@TempDir Path scratch) throws Exception {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(PATCHES.resolve("faults"), "*.patch")) {
+            for (Path file : files) PlantedBug.requireCompiles(file, scratch.resolve(file.getFileName()));
+        }
+    }
+
     private static void assertFoundIfChanged(String name, List<PlantedBug> bugs, Path scratch) throws Exception {
         List<String> patches = bugs.stream().map(PlantedBug::patch).sorted().toList();
         DeterministicSearch.named(
