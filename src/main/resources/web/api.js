@@ -13,7 +13,7 @@ let toldWhy = false;
 /** Shows that the user has recently re-authenticated. */
 let confirmation = confirmedElsewhere() || storedConfirmation();
 
-/** What the API answered instead of success: a sentence with the next step, and a word where scripts may go by it. */
+/** An API error, with its code (`word`) and its message's values. */
 export class Trouble extends Error {
   constructor(status, message, word = "", values = {}) {
     super(message);

@@ -64,8 +64,9 @@ public final class AppKeys {
     static final Setting<List<String>> MANAGERS = APPS.declare("managers", listOf(parsedBy(AppReader::group)))
             .help("The users and groups who manage the app, such as `[ben, lecturers]`. Managers can open a"
                     + " page that shows the app's current users, the errors that crashed Shiny pages, and the last"
-                    + " log lines of failed sessions. The page also has a shareable link to the app. Administrators"
-                    + " can open this page for every app.");
+                    + " log lines of failed sessions, except for jobs and sessions with [personal secrets](secrets.md)."
+                    + " The page also has a shareable link to the app. Administrators can open this page for every"
+                    + " app.");
     static final Setting<String> CATEGORY = APPS.declare("category", parsedBy(AppReader::category))
             .help("The heading under which the portal lists the app, up to 40 characters. The portal lists"
                     + " categories in the order in which they appear in the settings, and sorts the apps in each"
