@@ -384,7 +384,8 @@ public final class Uids {
         OptionalInt free = findBetween(FIRST, FIRST_FOR_TRIALS - 1, taken, isVisitor);
         if (free.isPresent()) return free.getAsInt();
         Optional<UidRange> extra = ExtraUids.assignable();
-        if (extra.isPresent()) free = findBetween(extra.get().first(), extra.get().last(), taken, isVisitor);
+        if (extra.isPresent())
+            free = findBetween(extra.get().first(), extra.get().last(), taken, isVisitor);
         if (free.isEmpty()) free = findBetween(FIRST_FOR_TRIALS, LAST, taken, false);
         return free.orElseThrow(() -> new IOException("all uids from " + FIRST + " to " + LAST + " are in use. An"
                 + " administrator can add more with the setting sessions.extra-uids, and then run `carrel check`"));
@@ -436,7 +437,8 @@ public final class Uids {
     private static byte[] text(Map<Owner, Integer> uids, boolean isExtra) {
         StringBuilder text = new StringBuilder();
         uids.forEach((user, uid) -> {
-            if ((uid > LAST) == isExtra) text.append(user).append(' ').append(uid).append('\n');
+            if ((uid > LAST) == isExtra)
+                text.append(user).append(' ').append(uid).append('\n');
         });
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }

@@ -157,8 +157,9 @@ final class DiskGuard implements AlertSource {
 
     private Suspect accumulate(DiskSurvey.Cause cause) {
         Owner owner = cause.place().owner();
-        long earlierBytes =
-                suspect.filter(it -> it.owner().equals(owner)).map(Suspect::bytes).orElse(0L);
+        long earlierBytes = suspect.filter(it -> it.owner().equals(owner))
+                .map(Suspect::bytes)
+                .orElse(0L);
         return new Suspect(owner, earlierBytes + cause.bytes());
     }
 
