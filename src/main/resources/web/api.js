@@ -17,9 +17,7 @@ let confirmation = confirmedElsewhere() || storedConfirmation();
 export class Trouble extends Error {
   constructor(status, message, word = "", values = {}) {
     super(message);
-    this.status = status;
-    this.word = word;
-    this.values = values;
+    Object.assign(this, { status, word, values });
   }
 }
 
@@ -159,8 +157,9 @@ export async function answerOf(answer) {
   if (status === 401) toSignIn();
   const problem = await answer.json().catch(() => ({}));
   const sentence = problem.detail || problem.title || t("trouble.status", { status });
-  const words = problem.detailMessage && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(problem.detailMessage);
-  throw new Trouble(status, words || sentence, (problem.type ?? "").replace("urn:carrel:", ""), problem.detailMessage?.values);
+  const said = problem.detailMessage;
+  const words = said && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(said);
+  throw new Trouble(status, words || sentence, problem.type?.replace("urn:carrel:", ""), said?.values);
 }
 
 /** A refusal that was expected comes as 200: ExpectedRefusals.java. */
