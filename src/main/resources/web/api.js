@@ -13,11 +13,12 @@ let toldWhy = false;
 /** Shows that the user has recently re-authenticated. */
 let confirmation = confirmedElsewhere() || storedConfirmation();
 
-/** An API error, with its code (`word`) and its message's values. */
+/** An API error. `word` is its code, and `cause` is the response's `detailMessage`. */
 export class Trouble extends Error {
-  constructor(status, message, word = "", values = {}) {
-    super(message);
-    Object.assign(this, { status, word, values });
+  constructor(status, message, word = "", cause) {
+    super(message, { cause });
+    this.status = status;
+    this.word = word;
   }
 }
 
@@ -159,7 +160,7 @@ export async function answerOf(answer) {
   const sentence = problem.detail || problem.title || t("trouble.status", { status });
   const said = problem.detailMessage;
   const words = said && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(said);
-  throw new Trouble(status, words || sentence, problem.type?.replace("urn:carrel:", ""), said?.values);
+  throw new Trouble(status, words || sentence, problem.type?.replace("urn:carrel:", ""), said);
 }
 
 /** A refusal that was expected comes as 200: ExpectedRefusals.java. */

@@ -83,9 +83,9 @@ function ask(title, verb, fields, save) {
       box.close();
       if (typeof next === "function") next();
     } catch (error) {
-      const { message, word, values } = /** @type {Info} */ (error);
+      const { message, word, cause } = /** @type {Info} */ (error);
       problem.textContent = message;
-      confirmation.replaceChildren(word === "unconfirmed-files" ? confirmBox(values.code) : "");
+      confirmation.replaceChildren(word === "unconfirmed-files" ? confirmBox(cause.values.code) : "");
       submit.disabled = false;
       submit.focus();
     }
