@@ -123,7 +123,7 @@ class HomeIsolationTest {
 
     @Test
     @Needs(Needs.Thing.RSYNC)
-    void a_newcomer_with_the_same_uid_can_read_neither_the_home_nor_the_replica_nor_a_snapshot() throws Exception {
+    void a_newcomer_with_the_same_name_can_read_neither_the_home_nor_the_replica_nor_a_snapshot() throws Exception {
         replicate();
         replicate();
         assertThat(readableBy(uid)).as("the labels are out of reach").containsExactly("exam", "exam", "exam");
@@ -131,9 +131,10 @@ class HomeIsolationTest {
         users.replace("ada");
         holdAll();
         launcher.awaitHome(ADA);
-        assertThat(uidOf(home)).isEqualTo(uid);
+        assertThat(uidOf(home)).isNotEqualTo(uid);
         assertThat(home).isEmptyDirectory();
         assertThat(readableBy(uid)).isEmpty();
+        assertThat(readableBy(uidOf(home))).isEmpty();
     }
 
     @Test
