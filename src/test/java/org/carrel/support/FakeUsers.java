@@ -86,6 +86,13 @@ public final class FakeUsers implements Accounts {
     }
 
     @Override
+    public Optional<AccountId> formerAccountOf(UserId name) {
+        return Optional.ofNullable(generation.get(name))
+                .map(current -> AccountId.derived(name, current - 1))
+                .filter(former -> !isAccountOf(name, former));
+    }
+
+    @Override
     public boolean isRemoved(AccountId account) {
         return removed.contains(account);
     }

@@ -79,6 +79,11 @@ public interface Accounts {
         return nameOf(account).filter(name::equals).isPresent();
     }
 
+    /// Returns the latest account of another person who also had this name.
+    default Optional<AccountId> formerAccountOf(UserId name) {
+        return Optional.empty();
+    }
+
     /// The person's name from a class list. Only gateways know it.
     default Optional<String> realNameOf(AccountId account) {
         return Optional.empty();

@@ -244,6 +244,14 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         return currentNameOf(withHeirs(account, _ -> true).getLast());
     }
 
+    @Override
+    public Optional<AccountId> formerAccountOf(UserId name) {
+        return historyOf(name)
+                .allIds()
+                .filter(id -> !id.equals(idOf(name)) && !isAccountOf(name, id))
+                .findFirst();
+    }
+
     /// Returns the account, followed by its successive heirs.
     private List<AccountId> withHeirs(AccountId account, Predicate<HandOver> counts) {
         List<AccountId> chain = new ArrayList<>(List.of(account));

@@ -254,6 +254,7 @@ public final class ProcessLauncher
     /// the directory belongs to that account. Call this method before the first session starts.
     public void identifyUsersWith(Accounts registry) {
         accounts = registry;
+        processControl.findFormerAccountsWith(registry::formerAccountOf);
     }
 
     private Optional<AccountId> accountOf(Owner user) {

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
@@ -55,6 +58,11 @@ public final class StarterClient implements ProcessControl {
         return starter.launchStep(
                         new Request.Start(job), Response.Started.class, "could not start the session's process")
                 .identity();
+    }
+
+    @Override
+    public void findFormerAccountsWith(Function<UserId, Optional<AccountId>> lookup) {
+        starter.findFormerAccountsWith(lookup);
     }
 
     @Override

@@ -10,6 +10,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.protocol.InactivityWatchdog;
 import org.carrel.launch.protocol.StarterMessages.Request;
@@ -30,6 +35,7 @@ public final class StarterConnection {
 
     private final Path socket;
     private final StarterState state;
+    private volatile Function<UserId, Optional<AccountId>> formerAccounts = _ -> Optional.empty();
 
     public StarterConnection(Path socket) {
         this(socket, StarterState.alwaysAwake());
@@ -42,6 +48,10 @@ public final class StarterConnection {
 
     StarterState state() {
         return state;
+    }
+
+    void findFormerAccountsWith(Function<UserId, Optional<AccountId>> lookup) {
+        formerAccounts = lookup;
     }
 
     public Response exchange(Request request) throws IOException {
@@ -95,11 +105,36 @@ public final class StarterConnection {
 
     private Response exchange(SocketChannel channel, Request request, ResponseHandler handler) throws IOException {
         try (InactivityWatchdog watchdog = new InactivityWatchdog(Starter.IDLE_TIMEOUT, () -> close(channel))) {
+            announceReusedName(channel, request);
             StarterWire.writeRequest(channel, request);
             return handler.handle(channel, watchdog);
         } finally {
             if (!isPeriodicCheck(request)) state.recordUse();
         }
+    }
+
+    /// Uses the connection of the request itself, because a starter that restarts forgets the announcement.
+    private void announceReusedName(SocketChannel channel, Request request) throws IOException {
+        Optional<Owner> claimant = uidClaimant(request);
+        if (claimant.isEmpty() || !(claimant.get() instanceof UserId name)) return;
+        Optional<AccountId> former = formerAccounts.apply(name);
+        if (former.isEmpty()) return;
+        StarterWire.writeRequest(channel, new Request.ReusedName(name, former.get()));
+        requireDone(readResponse(channel));
+    }
+
+    /// Returns the user who can get a first process or first files on this node through the request.
+    private static Optional<Owner> uidClaimant(Request request) {
+        return switch (request) {
+            case Request.Start it -> Optional.of(it.job().user());
+            case Request.CreateDirectories it -> Optional.of(it.home().user());
+            case Request.AwaitHome it -> Optional.of(it.home().user());
+            case Request.RunWorker it -> Optional.of(it.job().user());
+            case Request.ReceiveReplica it -> Optional.of(it.user());
+            case Request.Unpack it -> Optional.of(it.user());
+            case Request.BringBack it -> Optional.of(it.user());
+            default -> Optional.empty();
+        };
     }
 
     /// Even an idle node makes these requests. While the starter sleeps, the client answers them itself.

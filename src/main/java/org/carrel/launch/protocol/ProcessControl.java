@@ -5,7 +5,10 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
@@ -118,4 +121,7 @@ public interface ProcessControl extends AutoCloseable {
 
     /// Prepares for a likely `start`, without blocking.
     default void expectStart() {}
+
+    /// Sets the lookup of a name's former account, whose uid the name's present user must not get.
+    default void findFormerAccountsWith(Function<UserId, Optional<AccountId>> lookup) {}
 }

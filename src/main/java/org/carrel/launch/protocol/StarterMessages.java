@@ -114,6 +114,10 @@ public final class StarterMessages {
         /// archive as `ChunkedBytes` frames, and responds with `Done` again.
         record Unpack(Owner user) implements Request {}
 
+        /// Says that another person's account also had this name. The request that depends on this fact follows
+        /// on the same connection.
+        record ReusedName(UserId name, AccountId former) implements Request {}
+
         record SetAside(Owner user, boolean isRedundant) implements Request {}
 
         /// Requests `ReplicaFiles.serve`. Both sides exchange `ChunkedBytes` frames, and then the starter

@@ -118,7 +118,8 @@ public final class StarterWire {
         FIND_CAP,
         PREPARE_CAP,
         CHANGE_CGROUP,
-        FLUSH_HOME
+        FLUSH_HOME,
+        REUSED_NAME
     }
 
     private enum ResponseType {
@@ -227,6 +228,10 @@ public final class StarterWire {
                 }
                 case Request.Homes() -> writeEnum(out, RequestType.HOMES);
                 case Request.Unpack(var user) -> write(writeEnum(out, RequestType.UNPACK), user.value());
+                case Request.ReusedName(var name, var former) -> {
+                    write(writeEnum(out, RequestType.REUSED_NAME), name.value());
+                    write(out, former.value());
+                }
                 case Request.SetAside(var user, var isRedundant) -> {
                     write(writeEnum(out, RequestType.SET_ASIDE), user.value());
                     out.writeBoolean(isRedundant);
@@ -352,6 +357,7 @@ public final class StarterWire {
             case PACK -> new Request.Pack(Owner.parse(text(in)), readBoolean(in));
             case HOMES -> new Request.Homes();
             case UNPACK -> new Request.Unpack(Owner.parse(text(in)));
+            case REUSED_NAME -> new Request.ReusedName(new UserId(text(in)), new AccountId(text(in)));
             case SET_ASIDE -> new Request.SetAside(Owner.parse(text(in)), readBoolean(in));
             case SERVE_COPY -> new Request.ServeCopy(copy(in), Owner.parse(text(in)));
             case RECEIVE_REPLICA ->

@@ -22,6 +22,7 @@ import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
@@ -196,6 +197,10 @@ public final class LocalUserFiles implements UserFiles {
                 () -> open()
                         && Files.exists(
                                 directory.hasMembers(user) ? directory.folders().homeOf(user) : home));
+    }
+
+    void noteReusedName(UserId name, AccountId former) {
+        uidLabels.ifPresent(labels -> labels.noteReusedName(name, former));
     }
 
     /// Opens the storage, and makes sure that the user's uid has served no other account.

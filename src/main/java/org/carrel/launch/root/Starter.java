@@ -148,11 +148,12 @@ public final class Starter implements AutoCloseable {
     }
 
     /// Handles one request, and returns whether the connection stays open. It stays open only after a successful
-    /// `Measure` request; see `SharedStarterConnection`.
+    /// `Measure` request (see `SharedStarterConnection`) or `ReusedName` request.
     private boolean serveRequest(SocketChannel channel, InactivityWatchdog watchdog)
             throws IOException, InterruptedException {
         Response response;
         boolean hasRequest = false;
+        boolean staysOpen = false;
         try {
             Request request = StarterWire.readRequest(channel);
             hasRequest = true;
@@ -167,6 +168,7 @@ public final class Starter implements AutoCloseable {
                 return false;
             }
             response = handle(request, channel, watchdog);
+            staysOpen = response instanceof Response.Measured || request instanceof Request.ReusedName;
         } catch (LaunchException e) {
             response = new Response.Refused(e.message());
         } catch (IOException | RuntimeException e) {
@@ -182,7 +184,7 @@ public final class Starter implements AutoCloseable {
             log.debug("privileged starter dropped a response because the client has disconnected");
             return false;
         }
-        return response instanceof Response.Measured;
+        return staysOpen;
     }
 
     private Response handle(Request request, SocketChannel client, InactivityWatchdog watchdog)
@@ -232,6 +234,7 @@ public final class Starter implements AutoCloseable {
                 userFiles.unpack(user, ChunkedBytes.input(client, watchdog));
                 yield new Response.Done();
             }
+            case Request.ReusedName(var name, var former) -> done(() -> userFiles.noteReusedName(name, former));
             case Request.SetAside(var user, var isRedundant) -> done(() -> userFiles.setAside(user, isRedundant));
             case Request.ServeCopy(var copy, var user) ->
                 stream(client, watchdog, (from, to) -> {

@@ -1,10 +1,14 @@
 package org.carrel.launch.root;
 
+import static org.carrel.domain.Require.require;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
@@ -20,9 +24,23 @@ import org.slf4j.LoggerFactory;
 ///
 /// One person's account ID can change. Carrel then relabels that person's home, but sets a removed user's
 /// home aside. A uid therefore stays with the name for as long as the home or the replica does.
-record UidLabels(Uids uids, HomesDirectory directory, LocalHomeFiles.Owners owners) {
+/// @param formerAccounts the former account of each reused name that the user registry has reported
+record UidLabels(
+        Uids uids, HomesDirectory directory, LocalHomeFiles.Owners owners, Map<Owner, AccountId> formerAccounts) {
     private static final Logger log = LoggerFactory.getLogger(UidLabels.class);
     private static final String PREFIX = ".uid.";
+    private static final int MAX_REUSED_NAMES = 100_000;
+
+    UidLabels(Uids uids, HomesDirectory directory, LocalHomeFiles.Owners owners) {
+        this(uids, directory, owners, new ConcurrentHashMap<>());
+    }
+
+    /// Identifies the account of a uid from an earlier Carrel version, on a node that has no trace of that
+    /// account. The disk is not accessed, because a session may start while the homes are unavailable.
+    void noteReusedName(UserId name, AccountId former) {
+        require(formerAccounts.size() < MAX_REUSED_NAMES, "too many user names were reused; restart Carrel");
+        formerAccounts.put(name, former);
+    }
 
     /// Gives the user a new uid if the present one has served another account. Call this method before the
     /// account gets files or a process on this node.
@@ -30,6 +48,8 @@ record UidLabels(Uids uids, HomesDirectory directory, LocalHomeFiles.Owners owne
     void claim(Owner user, Optional<AccountId> account) throws IOException {
         if (!(user instanceof UserId) || account.isEmpty()) return;
         if (holderOf(user).equals(account)) return;
+        // Assign a missing uid first. Otherwise, one claim could label the uid while another claim retires it.
+        owners.of(user);
         if (uids.current(user).isPresent() && hasOtherAccountsFiles(user, account))
             throw LocalHomeFiles.otherAccountsFiles(user);
         if (formerHolder(user, account).isPresent()) directory.labels().locked(user, () -> replace(user, account));
@@ -88,7 +108,9 @@ record UidLabels(Uids uids, HomesDirectory directory, LocalHomeFiles.Owners owne
     private Optional<AccountId> formerHolder(Owner user, Optional<AccountId> account) throws IOException {
         if (uids.current(user).isEmpty() || hasFiles(user)) return Optional.empty();
         Optional<AccountId> holder = holderOf(user);
-        return (holder.isPresent() ? holder : lastSetAside(user)).filter(id -> !account.equals(Optional.of(id)));
+        if (holder.isEmpty()) holder = lastSetAside(user);
+        return holder.or(() -> Optional.ofNullable(formerAccounts.get(user)))
+                .filter(id -> !account.equals(Optional.of(id)));
     }
 
     private boolean hasFiles(Owner user) throws IOException {

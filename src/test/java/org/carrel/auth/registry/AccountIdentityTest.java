@@ -153,6 +153,17 @@ class AccountIdentityTest {
     }
 
     @Test
+    void only_a_reused_name_has_a_former_account_even_after_a_hand_over() throws Exception {
+        AccountId leaver = add(one, ADA, "leaver");
+        assertThat(one.registry.formerAccountOf(ADA)).isEmpty();
+        one.users.remove(ADA);
+        add(one, ADA, "newcomer");
+        assertThat(one.registry.formerAccountOf(ADA)).contains(leaver);
+        assertThat(one.users.handOver(ADA, ADA)).isEmpty();
+        assertThat(one.registry.formerAccountOf(ADA)).contains(leaver);
+    }
+
+    @Test
     void an_administrator_can_transfer_resources_but_not_tokens() throws Exception {
         AccountId leaver = add(one, ADA, "leaver");
         TestRequest token = one.token(ADA);

@@ -89,6 +89,7 @@ class StarterWireTest {
             new Request.Homes(),
             new Request.Unpack(ADA),
             new Request.SetAside(ADA, true),
+            new Request.ReusedName(ADA, ACCOUNT),
             new Request.ServeCopy(HELD, ADA),
             new Request.ReceiveReplica(ADA, LABEL, 1L << 40),
             new Request.ReceiveBeside(ADA, "from n3, 2026-12-23", 1L << 40),

@@ -138,6 +138,24 @@ class HomeIsolationTest {
     }
 
     @Test
+    void a_newcomer_does_not_get_a_uid_from_an_earlier_version_on_a_node_without_the_former_home() throws Exception {
+        close();
+        Files.writeString(root.resolve("uids"), "ada " + uid + "\nben 70500\neve 70501\n");
+        open();
+        users.replace("ben");
+
+        launcher.awaitHome(BEN);
+        int newcomer = uidOf(launcher.home(BEN));
+        assertThat(newcomer).isNotEqualTo(70_500);
+        launcher.awaitHome(BEN);
+        assertThat(root.resolve("uids")).content().contains("ben " + newcomer);
+
+        UserId eve = new UserId("eve");
+        launcher.awaitHome(eve);
+        assertThat(uidOf(launcher.home(eve))).as("the name was not reused").isEqualTo(70_501);
+    }
+
+    @Test
     void a_home_that_an_earlier_version_set_aside_is_sealed_at_startup() throws Exception {
         Files.move(home, home.resolveSibling(".aside.ada.20260102-100000-000"));
         assertThat(readableBy(uid)).containsExactly("exam");
