@@ -18,6 +18,7 @@ public final class FakeUsers implements Accounts {
     private final Set<AccountId> removed = ConcurrentHashMap.newKeySet();
     private final Set<AccountId> unknown = ConcurrentHashMap.newKeySet();
     private final Map<AccountId, UserId> heirs = new ConcurrentHashMap<>();
+    private final Map<AccountId, UserId> recipients = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
 
     public final UserStatuses statuses =
@@ -66,10 +67,21 @@ public final class FakeUsers implements Accounts {
         handOver(name, name);
     }
 
+    /// Works like `handOver`, but the recipient does not take the first account's place in anything else.
+    public void handOverOwnedOnly(String name) {
+        recipients.put(AccountId.derived(new UserId(name), 0), new UserId(name));
+        version.incrementAndGet();
+    }
+
     /// Transfers the property of the name's first account to the given user.
     public void handOver(String name, String heir) {
         heirs.put(AccountId.derived(new UserId(name), 0), new UserId(heir));
         version.incrementAndGet();
+    }
+
+    @Override
+    public Optional<UserId> ownerOf(AccountId account) {
+        return Optional.ofNullable(recipients.get(account)).or(() -> nameOf(account));
     }
 
     @Override

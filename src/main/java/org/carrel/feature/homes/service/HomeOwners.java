@@ -44,6 +44,12 @@ record HomeOwners(Accounts accounts) {
         return ownership == Ownership.CURRENT || ownership == Ownership.TO_BE_UPDATED;
     }
 
+    /// Returns whether the label names another person than the path does, even if a hand-over has followed.
+    boolean isOfOtherPerson(StoredCopy copy) {
+        Optional<AccountId> labeled = copy.label().account();
+        return copy.user() instanceof UserId name && labeled.isPresent() && !accounts.isAccountOf(name, labeled.get());
+    }
+
     /// Returns the user who should get back a directory that Carrel has set aside, if there is such a user.
     Optional<Owner> recipientOf(StoredCopy held) {
         if (held.user().hasPersistentHome() && owns(held.user(), held.label())) return Optional.of(held.user());

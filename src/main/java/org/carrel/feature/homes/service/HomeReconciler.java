@@ -189,6 +189,8 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
 
     private Ownership ownership(StoredCopy copy) {
         Ownership ownership = owners.of(copy.user(), copy.label().account());
+        // A new label would give a namesake the removed user's uid. Files that are set aside return with a new uid.
+        if (ownership == Ownership.TO_BE_UPDATED && owners.isOfOtherPerson(copy)) return Ownership.GONE;
         if (ownership != Ownership.UNKNOWN) return ownership;
         AccountId account = copy.label().account().orElseThrow();
         // During a network partition, the account may exist on the unreachable nodes and be using its shared home right

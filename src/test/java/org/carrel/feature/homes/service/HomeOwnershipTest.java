@@ -188,6 +188,18 @@ class HomeOwnershipTest {
     }
 
     @Test
+    void an_immediate_hand_over_to_a_namesake_sets_the_files_aside_so_that_the_uid_can_change() throws Exception {
+        Machine holder = replicatedSecret();
+        lab.users.replace("ada");
+        lab.users.handOverOwnedOnly("ada");
+        holder.caretaker.runRound();
+        assertThat(holder.launcher.copies().find(ADA, StoredCopy.Kind.REPLICA).exists())
+                .isFalse();
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("exam=answers");
+    }
+
+    @Test
     void the_files_of_an_account_that_no_node_knows_are_set_aside_after_a_while() throws Exception {
         n1.writeInSession("exam", "answers");
         lab.users.forget("ada");
