@@ -41,9 +41,18 @@ export -p >"$CARREL_RSTUDIO_TMP/environment"
 cat "$carrel_base/rsession.sh" >"$CARREL_RSTUDIO_TMP/rsession" && chmod 700 "$CARREL_RSTUDIO_TMP/rsession" || exit 1
 configure_rserver
 
+# A socket's path may have 107 bytes. Below its data directory, rserver needs 42 bytes for
+# /rstudio-rserver/session-server-rpc.socket, and R needs /rstudio-rsession/ACCOUNT-d. An open directory has a short
+# path in /proc, which is valid for as long as this script runs.
+carrel_data=$carrel_run/r/d
+if [ $((${#carrel_data} + 42)) -gt 107 ] || [ $((${#carrel_data} + 20 + ${#carrel_account})) -gt 107 ]; then
+    exec 8<"$carrel_run/r"
+    carrel_data=/proc/$$/fd/8/d
+fi
+
 trap : INT TERM HUP QUIT USR1 USR2
 /bin/sh "$carrel_base/report.sh" $$ "$carrel_run" "$carrel_socket" </dev/null >/dev/null 2>&1 &
-"$@" --rsession-path="$CARREL_RSTUDIO_TMP/rsession"
+"$@" --server-data-dir="$carrel_data" --rsession-path="$CARREL_RSTUDIO_TMP/rsession"
 carrel_status=$?
 
 trap '' INT TERM HUP QUIT USR1 USR2

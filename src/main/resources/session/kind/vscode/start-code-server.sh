@@ -12,9 +12,15 @@ if ! program=$(command -v "$name"); then
     exit 127
 fi
 
-# VS Code creates more sockets. Their directory must be private, and its path must be short.
+# VS Code creates more sockets. Their directory must be private.
 [ -d "$runtime" ] || mkdir -m 700 "$runtime" || exit 1
-[ -w "${XDG_RUNTIME_DIR-}" ] || export XDG_RUNTIME_DIR="$runtime"
+# A socket's path may have 107 bytes, and `/vscode-ipc-UUID.sock` takes 53. An open directory has a short path in /proc.
+sockets=$runtime
+if [ "${#sockets}" -gt 54 ]; then
+    exec 8<"$runtime"
+    sockets=/proc/$$/fd/8
+fi
+[ -w "${XDG_RUNTIME_DIR-}" ] || export XDG_RUNTIME_DIR="$sockets"
 
 # The conda package needs its own Node.js on the PATH. Adding its whole directory would hide the user's Python.
 target=$(readlink -f "$program")
@@ -34,4 +40,4 @@ esac
 # With this variable, code-server would pass the folder to another editor and exit.
 unset VSCODE_IPC_HOOK_CLI
 exec "$program" "$@" --config "$base/code-server.yaml" \
-    --socket "$socket" --socket-mode 770 --session-socket "$runtime/session" "$HOME"
+    --socket "$socket" --socket-mode 770 --session-socket "$sockets/session" "$HOME"

@@ -68,7 +68,6 @@ final class PerSessionRserver {
                 "--server-daemonize=0",
                 "--www-frame-origin=same",
                 "--www-verify-user-agent=0",
-                "--server-data-dir=" + run + "/r/d",
                 "--server-pid-file=" + own + "/tmp/rserver.pid",
                 "--database-config-file=" + own + "/database.conf",
                 "--secure-cookie-key-file=" + own + "/secure-cookie-key"));
