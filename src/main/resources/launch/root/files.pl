@@ -445,8 +445,8 @@ sub add_link {
   return $was_added;
 }
 
-# Returns 'folder' for a folder. A file or link is 'added', 'exists' already, or is 'blocked' because an entry of
-# another type has its name or the name of one of its folders.
+# An entry is 'blocked' if an entry of another type has its name or the name of one of its folders. Otherwise the
+# result is 'folder' for a folder, and a file or link is 'added' or 'exists' already.
 sub add_entry {
   my ($folder, $type, undef, $modified, $is_executable, $path, $target) = @_;
   my @names = start_path($path);
@@ -454,7 +454,7 @@ sub add_entry {
   chdir $folder or fail();
   my $has_parent = eval { create_and_enter(@names); 1 };
   die $@ if !$has_parent && $@ ne "WRONG_TYPE\n";
-  return 'folder' if !defined $name;
+  return $has_parent ? 'folder' : 'blocked' if !defined $name;
   my @old = $has_parent ? lstat $name : ();
   if (!$has_parent || @old) {
     if ($type eq 'FILE') { 1 until (receive_frame())[0] eq 'Z' }
@@ -466,24 +466,30 @@ sub add_entry {
   return $was_added ? 'added' : 'exists';
 }
 
-# Carrel 0.17.0 neither sends $is_extended nor expects the frame with the blocked entries.
+# Carrel 0.17.0 neither sends $is_extended nor expects the frames with the blocked folders and files.
 sub add_tree {
   my ($path, $allowed_bytes, $is_extended) = @_;
   fail('OVER_QUOTA') if ($remaining_bytes = $allowed_bytes) <= 0;
   create_and_enter(start_path($path));
   my $folder = open_folder('.') or fail();
-  my ($added, $blocked_count, @kept, @blocked) = (0, 0);
+  my ($added, @kept) = (0);
+  my ($blocked_folders, $blocked_files) = ([0], [0]); # Each has a count, and then the first paths.
   send_frame('R', $is_extended ? 'extended' : ());
   while (my ($type, $entry) = receive_frame()) {
     last if $type eq 'Z';
     my @fields = split /\0/, $entry, -1;
     my $outcome = add_entry($folder, @fields);
+    my $is_folder = $fields[0] eq 'FOLDER';
     if ($outcome eq 'added') { $added++ }
-    elsif ($outcome ne 'folder' && @kept < $MAX_KEPT_NAMES) { push @kept, $fields[4] }
-    push @blocked, $fields[4] if $outcome eq 'blocked' && ++$blocked_count <= $MAX_KEPT_NAMES;
+    elsif (!$is_folder && @kept < $MAX_KEPT_NAMES) { push @kept, $fields[4] }
+    my $blocked = $is_folder ? $blocked_folders : $blocked_files;
+    push @$blocked, $fields[4] if $outcome eq 'blocked' && ++$blocked->[0] <= $MAX_KEPT_NAMES;
     progress();
   }
-  send_frame('R', $blocked_count, @blocked) if $is_extended;
+  if ($is_extended) {
+    send_frame('R', @$blocked_folders);
+    send_frame('R', @$blocked_files);
+  }
   return ($added, @kept);
 }
 

@@ -79,7 +79,7 @@ public interface AccountFiles {
             throws IOException, InterruptedException;
 
     /// Creates the folder if necessary, and adds the files and folders that it lacks. Other types are skipped.
-    /// So is a file if an entry of another type has its name or the name of one of its folders.
+    /// So is a file or folder if an entry of another type has its name or the name of one of its folders.
     Added addTree(AccountId account, HomePath folder, FileEntries entries) throws IOException, InterruptedException;
 
     /// Creates a folder and its parents. Fails if the name is taken.

@@ -31,15 +31,24 @@ record TreeWriter(WorkerConnection worker, Mode mode, SkippedEntries skipped) {
                 .expect(Frame.RESULT)
                 .consistsOf("extended");
         long sent = 0;
-        for (var next = entries.next(); next.isPresent(); next = entries.next())
+        long sentFolders = 0;
+        for (var next = entries.next(); next.isPresent(); next = entries.next()) {
+            if (next.get().entry().type() == FileEntry.Type.FOLDER) sentFolders++;
             if (send(next.get(), isExtended && mode == Mode.RESTORE)) sent++;
+        }
         worker.send(Frame.of(Frame.END));
-        Frame blocked = isExtended ? worker.receive().expect(Frame.RESULT) : Frame.of(Frame.RESULT, 0);
+        Frame blockedFolders = receiveBlocked(isExtended);
+        Frame blockedFiles = receiveBlocked(isExtended);
         Frame result = worker.receive().expect(Frame.RESULT);
         long added = Math.min(sent, result.count(0));
+        skipped.addDuplicates(Math.min(sentFolders, blockedFolders.count(0)), blockedFolders);
         if (mode == Mode.NEW_FOLDER) skipped.addDuplicates(sent - added, result);
-        else skipped.addDuplicates(Math.min(sent - added, blocked.count(0)), blocked);
+        else skipped.addDuplicates(Math.min(sent - added, blockedFiles.count(0)), blockedFiles);
         return skipped.result(added);
+    }
+
+    private Frame receiveBlocked(boolean isExtended) throws IOException {
+        return isExtended ? worker.receive().expect(Frame.RESULT) : Frame.of(Frame.RESULT, 0);
     }
 
     /// @return whether a file or link was sent

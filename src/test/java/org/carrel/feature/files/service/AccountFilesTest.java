@@ -165,8 +165,10 @@ class AccountFilesTest {
         shell(
                 "mkdir -p from/sub from/link to other; for f in a sub/b link/c; do echo new > from/$f; done; echo mine > to/a; ln -s ../other to/link");
         try (FileTree tree = files.readTree(ada, path("from"), HOME)) {
-            var blocked = new AccountFiles.Skipped("link/c", AccountFiles.Skipped.Cause.DUPLICATE);
-            assertThat(files.addTree(ada, path("to"), tree)).isEqualTo(new AccountFiles.Added(1, 1, List.of(blocked)));
+            var blocked = List.of(
+                    new AccountFiles.Skipped("link", AccountFiles.Skipped.Cause.DUPLICATE),
+                    new AccountFiles.Skipped("link/c", AccountFiles.Skipped.Cause.DUPLICATE));
+            assertThat(files.addTree(ada, path("to"), tree)).isEqualTo(new AccountFiles.Added(1, 2, blocked));
         }
         assertThat(home.resolve("to/a")).hasContent("mine");
         assertThat(home.resolve("to/sub/b")).hasContent("new");

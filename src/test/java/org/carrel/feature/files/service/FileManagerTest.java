@@ -163,6 +163,12 @@ class FileManagerTest {
     }
 
     @Test
+    void an_empty_folder_with_the_name_of_a_file_in_the_same_archive_is_named() throws Exception {
+        zip("UTF-8", "a", "a/", "b/");
+        assertThat(skipped(unpack())).containsExactly("DUPLICATE a");
+    }
+
+    @Test
     void an_archive_does_not_become_a_hidden_folder() throws Exception {
         zip("UTF-8", ".jupyter/a");
         unpack();
@@ -302,8 +308,18 @@ class FileManagerTest {
         var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
         fixture.files().delete(ada, new HomePath("work/data"));
         Files.createSymbolicLink(home.resolve("work/data"), Path.of("../other"));
-        assertThat(skipped(restore("work", version))).containsExactly("DUPLICATE data/a");
+        assertThat(skipped(restore("work", version))).containsExactly("DUPLICATE data", "DUPLICATE data/a");
         assertThat(filesIn("other")).containsExactly("b");
+    }
+
+    @Test
+    void a_restore_names_an_empty_folder_whose_place_a_file_has_taken() throws Exception {
+        Path empty = Files.createDirectory(write("work/a", "a").resolveSibling("results"));
+        var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
+        Files.delete(empty);
+        write("work/results", "mine");
+        assertThat(skipped(restore("work", version))).containsExactly("DUPLICATE results");
+        assertThat(home.resolve("work/results")).hasContent("mine");
     }
 
     @Test
