@@ -99,6 +99,7 @@ record CourseFileResources(CourseStorage storage, StorageEraser eraser, Audit au
         try (ZipWriter zip = new ZipWriter(out)) {
             for (var next = tree.next(); next.isPresent(); next = tree.next()) {
                 FileEntry entry = next.get().entry();
+                if (entry.path().name().equals(AssignmentHashes.FILE_NAME)) continue;
                 if (entry.type() == FileEntry.Type.FILE) {
                     zip.addFile(
                             entry.path().value(), entry.modified(), next.get().content());

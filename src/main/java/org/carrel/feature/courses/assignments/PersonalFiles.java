@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -20,7 +19,7 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.FileTree;
 
 /// Finds out whose collected work or feedback a file is, by its content. It reads the archives and the feedback
-/// themselves, so it also knows those of earlier releases. They never change, so their hashes are cached.
+/// themselves, so it also knows those of earlier releases. [AssignmentHashes] keeps it from reading them twice.
 final class PersonalFiles {
     /// Each hash takes 8 bytes.
     private static final int MAX_CACHED_HASHES = 1_000_000;
@@ -34,13 +33,12 @@ final class PersonalFiles {
     record Found(Map<Long, Set<AccountId>> owners, List<CourseFile> unread) {}
 
     /// An archive or a folder of feedback, which has a part for each student.
-    /// @param read returns the hashes of the files in each part, by the part's name
     private record Source(
-            CourseFile file, Callable<Map<String, long[]>> read, Function<String, List<AccountId>> ownersOf) {}
+            CourseFile file, AssignmentHashes.Reader reader, Function<String, List<AccountId>> ownersOf) {}
 
     private final CourseStorage storage;
     private final BaselineReader baselines;
-    private final Map<String, Map<String, long[]>> cache = new ConcurrentHashMap<>();
+    private final Map<String, AssignmentHashes> cache = new ConcurrentHashMap<>();
 
     PersonalFiles(CourseStorage storage, BaselineReader baselines) {
         this.storage = storage;
@@ -58,15 +56,20 @@ final class PersonalFiles {
                 .collect(Collectors.groupingBy(Assignment::course))
                 .values()) {
             Map<Long, Set<AccountId>> inCourse = new HashMap<>();
-            for (Assignment assignment : course)
-                for (Source source : sourcesOf(assignment))
+            for (Assignment assignment : course) {
+                List<Source> sources = sourcesOf(assignment);
+                if (sources.isEmpty()) continue;
+                AssignmentHashes hashes = load(assignment, budget);
+                for (Source source : sources)
                     try {
-                        addMatches(source, hashesOf(source, budget), contents, inCourse);
+                        addMatches(source, hashes.hashesOf(source.file(), source.reader(), budget), contents, inCourse);
                     } catch (CourseStorage.Missing _) {
                         // A file that is lost for good must not stop every later handout.
                     } catch (IOException _) {
                         if (!storage.store().stateOf(source.file()).erased()) unread.add(source.file());
                     }
+                hashes.save(budget);
+            }
             for (Assignment assignment : course) removeHandedOut(assignment, inCourse.keySet(), handoutBudget);
             inCourse.forEach((content, students) ->
                     owners.computeIfAbsent(content, _ -> new HashSet<>()).addAll(students));
@@ -105,15 +108,14 @@ final class PersonalFiles {
             WorkCollection collection = entry.value();
             if (!collection.hasArchive()) continue;
             CourseFile archive = CourseFile.archive(assignment, collection);
-            sources.add(
-                    new Source(archive, () -> readArchive(archive), name -> authorsOf(assignment, collection, name)));
+            sources.add(new Source(archive, this::readArchive, name -> authorsOf(assignment, collection, name)));
         }
         for (Supplement feedback : storage.store().supplementsOf(assignment)) {
             if (feedback.corrects()) continue;
             CourseFile folder = CourseFile.supplement(assignment, feedback);
             boolean hasSubfolders = !feedback.recipients().containsValue("");
             sources.add(
-                    new Source(folder, () -> readFeedback(folder, hasSubfolders), name -> readersOf(feedback, name)));
+                    new Source(folder, place -> readFeedback(place, hasSubfolders), name -> readersOf(feedback, name)));
         }
         return sources;
     }
@@ -136,23 +138,20 @@ final class PersonalFiles {
                 .toList();
     }
 
-    private Map<String, long[]> hashesOf(Source source, TimeBudget budget) throws IOException {
-        Map<String, long[]> parts = cache.get(source.file().key());
-        if (parts != null) return parts;
-        parts = budget.run(source.read());
-        long cached = cache.values().stream()
-                .flatMap(it -> it.values().stream())
-                .mapToLong(it -> it.length)
-                .sum();
+    private AssignmentHashes load(Assignment assignment, TimeBudget budget) {
+        long cached =
+                cache.values().stream().mapToLong(AssignmentHashes::hashCount).sum();
         if (cached >= MAX_CACHED_HASHES) cache.clear();
-        cache.put(source.file().key(), parts);
-        return parts;
+        AssignmentHashes hashes =
+                cache.computeIfAbsent(assignment.id(), _ -> new AssignmentHashes(storage, assignment.definition()));
+        hashes.load(budget);
+        return hashes;
     }
 
-    private Map<String, long[]> readArchive(CourseFile archive) throws IOException, InterruptedException {
+    private Map<String, long[]> readArchive(FilePlace archive) throws IOException, InterruptedException {
         Map<String, Set<Long>> parts = new HashMap<>();
-        try (var zip = new ZipInputStream(new BufferedInputStream(
-                storage.require(archive).open(storage.homes().files())))) {
+        try (var zip = new ZipInputStream(
+                new BufferedInputStream(archive.open(storage.homes().files())))) {
             for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 // The work is in `students/USER` and `recovered/USER`.
                 String[] path = entry.getName().split("/", 3);
@@ -163,11 +162,11 @@ final class PersonalFiles {
         return compact(parts);
     }
 
-    private Map<String, long[]> readFeedback(CourseFile folder, boolean hasSubfolders)
+    private Map<String, long[]> readFeedback(FilePlace folder, boolean hasSubfolders)
             throws IOException, InterruptedException {
         Map<String, Set<Long>> parts = new HashMap<>();
-        try (FileTree tree = storage.require(folder).openTree(storage.homes().files())) {
-            Fingerprint.hashFiles(folder.limit().select(tree)).forEach((path, content) -> {
+        try (FileTree tree = folder.openTree(storage.homes().files())) {
+            Fingerprint.hashFiles(FolderLimit.FEEDBACK.select(tree)).forEach((path, content) -> {
                 String part = hasSubfolders ? path.split("/", 2)[0] : "";
                 if (Fingerprint.canBeWork(path))
                     parts.computeIfAbsent(part, _ -> new HashSet<>()).add(content);

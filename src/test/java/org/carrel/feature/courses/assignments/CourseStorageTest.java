@@ -379,6 +379,15 @@ class CourseStorageTest extends AssignmentSteps {
     }
 
     @Test
+    void a_download_of_the_course_has_no_cached_hashes() throws Exception {
+        handOut();
+        advance(HOUR);
+        handOut();
+        assertThat(files.stored.keySet()).anyMatch(it -> it.endsWith(AssignmentHashes.FILE_NAME));
+        assertThat(unzip(download(FILES + "/content")).keySet()).noneMatch(it -> it.endsWith(".json"));
+    }
+
+    @Test
     void only_the_files_of_deleted_assignments_are_deleted_and_they_stay_deleted() throws Exception {
         handOut();
         String kept = folder.replace("Courses", "Teaching");

@@ -11,8 +11,11 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
+import org.carrel.domain.user.AccountId;
+import org.carrel.support.TestRequest;
 import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -151,6 +154,53 @@ class DisclosureGuardTest extends AssignmentSteps {
         assertThat(post(path + "/feedback", Map.of("folder", "back", "user", "s2"))
                         .status())
                 .isEqualTo(202);
+    }
+
+    @Test
+    void a_restart_reads_no_archive_or_feedback_again() throws Exception {
+        ownersAfterRestart("failed");
+        files.stored.keySet().removeIf(it -> it.contains("/Teaching/") && !it.equals(hashesKey()));
+        assertThat(ownersAfterRestart("solved")).containsExactly(AssignmentFixture.account("s1"));
+        assertThat(ownersAfterRestart("failed")).containsExactly(AssignmentFixture.account("s1"));
+    }
+
+    @Test
+    void damaged_hashes_are_rebuilt() throws Exception {
+        files.put(hashesKey(), "{}");
+        assertThat(ownersAfterRestart("solved")).containsExactly(AssignmentFixture.account("s1"));
+        assertThat(files.stored.get(hashesKey())).hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void hashes_that_could_not_be_read_are_not_replaced() throws Exception {
+        files.put(hashesKey(), "{}");
+        files.moving.add("course");
+        assertThat(ownersAfterRestart("solved")).containsExactly(AssignmentFixture.account("s1"));
+        assertThat(files.stored.get(hashesKey())).hasSize(2);
+    }
+
+    @Test
+    void hashes_are_deleted_with_their_archives_and_do_not_return() throws Exception {
+        assertThat(files.stored).containsKey(hashesKey());
+        for (String target : new String[] {path, CourseFileResources.LIST + "/stats"})
+            api.sendWithCsrf(TestRequest.of("DELETE", target).as("admin", "admin"));
+        assertThat(ownersAfterRestart("solved"))
+                .as("the lecturer still has a copy")
+                .containsExactly(AssignmentFixture.account("s1"));
+        assertThat(files.stored.headMap("lea")).isEmpty();
+    }
+
+    private String hashesKey() {
+        return "course" + folder.replace("/Courses/", "/Teaching/") + AssignmentHashes.FILE_NAME;
+    }
+
+    private Set<AccountId> ownersAfterRestart(String content) throws Exception {
+        long hash = Fingerprint.hash(new ByteArrayInputStream(content.getBytes(StandardCharsets.UTF_8)));
+        CourseStorage storage = course.first.storage;
+        return new PersonalFiles(storage, new BaselineReader(storage))
+                .find(storage.store().all().toList(), Set.of(hash))
+                .owners()
+                .getOrDefault(hash, Set.of());
     }
 
     private static byte[] zipOf(String text) throws Exception {
