@@ -45,6 +45,7 @@ sub receive_frame {
   read(STDIN, my $header, 5) == 5 or fail('UNAVAILABLE');
   my ($type, $length) = unpack 'a N', $header;
   $length <= $CHUNK_BYTES && read(STDIN, my $payload, $length) == $length or fail('UNAVAILABLE');
+  fail($payload) if $type eq 'X'; # The node has refused the rest of the content.
   return ($type, $payload);
 }
 

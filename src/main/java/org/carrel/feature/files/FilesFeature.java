@@ -6,6 +6,7 @@ import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.View;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.DiskWrites;
 import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.files.service.ClusterFileManager;
@@ -56,6 +57,7 @@ public final class FilesFeature implements Feature {
                     node.users.registry,
                     folders,
                     node.extensions.find(WriteLimits.class).orElse(WriteLimits.NONE),
+                    node.extensions.find(DiskWrites.class).orElse(DiskWrites.NONE),
                     () -> rank(node.apps, cluster.views.current()),
                     LocalNodeFiles.QUEUE_TIMEOUT);
             node.extensions.provide(NodeFiles.class, node.closer.add(new LocalNodeFiles(parts)));

@@ -25,6 +25,7 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.CollectedWork;
+import org.carrel.feature.files.api.DiskWrites;
 import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
@@ -92,9 +93,8 @@ public final class QuotasFeature implements Feature {
         DiskGuards guards = new DiskGuards(node, meter);
         WorkspaceAllowance workspaces = new WorkspaceAllowance(node.apps::catalog, node.apps.kinds.traits(), use);
         node.extensions.provide(
-                WriteLimits.class,
-                new UploadLimits(
-                        use, node.users.registry, meter, node.time, workspaces::bytesOf, guards::remainingBytes));
+                WriteLimits.class, new UploadLimits(use, node.users.registry, meter, node.time, workspaces::bytesOf));
+        node.extensions.provide(DiskWrites.class, guards);
         Baselines baselines = new Baselines(node.store, use, node.users.registry, meter, node.time);
         node.extensions.provide(HomeAdditions.class, baselines);
         node.extensions.provide(LaunchObserver.class, (session, owner) -> {

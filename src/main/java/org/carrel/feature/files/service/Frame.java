@@ -28,7 +28,7 @@ record Frame(int type, byte[] payload) {
     static final int PROGRESS = 'P';
     /// The operation has succeeded, or is ready to stream.
     static final int RESULT = 'R';
-    /// The name of a `FileFailure.Reason`.
+    /// The name of a `FileFailure.Reason`. A worker that receives this frame fails with the same reason.
     static final int FAILURE = 'X';
 
     private static final int TARGET_FIELD = 5;

@@ -18,6 +18,7 @@ import org.carrel.base.KeyedPermits;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.files.api.DiskWrites;
 import org.carrel.feature.files.api.FileFailure.Reason;
 import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
@@ -42,6 +43,7 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
             Accounts accounts,
             GroupFolders folders,
             WriteLimits quotas,
+            DiskWrites disk,
             IntSupplier rank,
             Duration queueTimeout) {}
 
@@ -99,7 +101,10 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
         if (!permits.tryAcquire(user, parts.queueTimeout()))
             return new NodeFiles.Started(null, "too many file operations are running; try again in a moment");
         String id = UUID.randomUUID().toString();
-        RunningOperation operation = new RunningOperation();
+        DiskWrites.Write disk = job.access().changesHome()
+                ? parts.disk().startWrite(user, request.isFor(NodeFiles.Purpose.DEADLINE))
+                : DiskWrites.Write.UNWATCHED;
+        RunningOperation operation = new RunningOperation(disk);
         running.put(id, operation);
         operation.start(user, (from, to) -> request.isArchive() ? pack(job, to) : runWorker(job, from, to), () -> {
             running.remove(id);

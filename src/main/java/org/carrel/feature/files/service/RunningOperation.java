@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.base.BytePipe;
 import org.carrel.base.Threads;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.files.api.DiskWrites;
+import org.carrel.feature.files.api.FileFailure.Reason;
 import org.carrel.launch.storage.FileWorkers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +32,14 @@ final class RunningOperation {
     private final CountDownLatch canceled = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
     private final AtomicLong receivedBytes = new AtomicLong();
+    private final DiskWrites.Write disk;
+    private volatile boolean isRefused;
     private volatile long lastCallNanos = System.nanoTime();
     private volatile NodeFiles.Output end = failure("the file operation was interrupted; try again");
+
+    RunningOperation(DiskWrites.Write disk) {
+        this.disk = disk;
+    }
 
     /// @param release runs when the task has ended, and the caller has either finished or disappeared
     void start(Owner user, Task task, Runnable release) {
@@ -61,6 +69,7 @@ final class RunningOperation {
                 log.warn("could not access a user's files user={} cause={}", user, failed.toString());
             end = failure(String.valueOf(failed.getMessage()));
         } finally {
+            disk.end();
             input.close();
             output.close();
         }
@@ -74,12 +83,15 @@ final class RunningOperation {
         return receivedBytes.get();
     }
 
+    /// @param bytes whole frames. The request comes alone, and only an operation with content sends more
     boolean write(byte[] bytes) {
-        receivedBytes.addAndGet(bytes.length);
+        boolean isContent = receivedBytes.getAndAdd(bytes.length) > 0;
         lastCallNanos = System.nanoTime();
+        if (isContent && !isRefused) isRefused = !disk.admit(bytes.length);
         try {
-            input.write(bytes, 0, bytes.length);
-            return true;
+            if (isRefused) Frame.of(Frame.FAILURE, Reason.DISK_FULL).writeTo(input.output());
+            else input.write(bytes, 0, bytes.length);
+            return !isRefused;
         } catch (IOException ended) {
             return false;
         }

@@ -35,7 +35,6 @@ public final class UploadLimits implements WriteLimits {
     private final HomeMeter meter;
     private final InstantSource time;
     private final ToLongFunction<UserId> workspaceAllowance;
-    private final ToLongFunction<Owner> diskAllowance;
     private final Map<AccountId, DiskUseRecord.Size> estimates = new ConcurrentHashMap<>();
 
     /// The homes that have a refresh pending, each with its number of changes.
@@ -47,23 +46,11 @@ public final class UploadLimits implements WriteLimits {
             HomeMeter meter,
             InstantSource time,
             ToLongFunction<UserId> workspaceAllowance) {
-        this(use, accounts, meter, time, workspaceAllowance, _ -> Long.MAX_VALUE);
-    }
-
-    /// @param diskAllowance returns how much of the disk a home may still take, whatever its quota is
-    public UploadLimits(
-            DiskUseService use,
-            Accounts accounts,
-            HomeMeter meter,
-            InstantSource time,
-            ToLongFunction<UserId> workspaceAllowance,
-            ToLongFunction<Owner> diskAllowance) {
         this.use = use;
         this.accounts = accounts;
         this.meter = meter;
         this.time = time;
         this.workspaceAllowance = workspaceAllowance;
-        this.diskAllowance = diskAllowance;
     }
 
     @Override
@@ -75,8 +62,7 @@ public final class UploadLimits implements WriteLimits {
     public long remainingBytes(AccountId account) throws IOException, InterruptedException {
         Optional<Owner> user = use.ownerOf(account);
         Optional<Long> limit = user.flatMap(use::limitOf);
-        long ofDisk = user.map(diskAllowance::applyAsLong).orElse(Long.MAX_VALUE);
-        if (limit.isEmpty()) return ofDisk;
+        if (limit.isEmpty()) return Long.MAX_VALUE;
         Instant oldest = time.instant().minus(MAX_AGE);
         estimates.values().removeIf(size -> size.at().isBefore(oldest));
         DiskUseRecord.Size estimate = estimates.get(account);
@@ -87,7 +73,7 @@ public final class UploadLimits implements WriteLimits {
             estimate = new DiskUseRecord.Size(meter.measure(user.get()).bytes(), time.instant());
             estimates.put(account, estimate);
         }
-        return Math.min(ofDisk, Math.max(0, limit.get() - estimate.bytes()));
+        return Math.max(0, limit.get() - estimate.bytes());
     }
 
     @Override

@@ -77,29 +77,31 @@ final class DiskGuard implements AlertSource {
 
     private final NodeName node;
     private final GuardedDisk disk;
+    private final OwnWrites ownWrites;
     private final Optional<Killer> killer;
     private final InstantSource time;
     private final Map<Owner, Incident> incidents = new ConcurrentHashMap<>();
     /// The directories that have been in use since the last survey. A session may end before the next one.
     private final Set<Place> known = new HashSet<>();
     /// How often each user has been stopped since the disk last had its reserve.
-    private final Map<Owner, Integer> stops = new ConcurrentHashMap<>();
+    private final Map<Owner, Integer> stops = new HashMap<>();
     private final Set<SessionId> stopped = new HashSet<>();
     private Optional<Suspect> suspect = Optional.empty();
     private volatile Optional<DiskSurvey> last = Optional.empty();
     private volatile FreeSpace space = new FreeSpace(0, 0);
 
     /// @param killer empty if the guard only raises alerts
-    DiskGuard(NodeName node, GuardedDisk disk, Optional<Killer> killer, InstantSource time) {
+    DiskGuard(NodeName node, GuardedDisk disk, OwnWrites ownWrites, Optional<Killer> killer, InstantSource time) {
         this.node = node;
         this.disk = disk;
+        this.ownWrites = ownWrites;
         this.killer = killer;
         this.time = time;
     }
 
     /// @return how much may be written before the next check
     long check() throws InterruptedException {
-        space = disk.space();
+        readSpace();
         if (!space.isLow()) forgetIncidents();
         if (space.freeBytes() >= SURVEY_FACTOR * space.reserveBytes()) {
             last = Optional.empty();
@@ -125,21 +127,22 @@ final class DiskGuard implements AlertSource {
         return space.spareBytes() / CHECKS_BEFORE_RESERVE;
     }
 
-    /// Returns how much Carrel may add to the home. A user who has been stopped gets nothing of the reserve.
-    long remainingBytes(Owner owner) {
-        return stops.containsKey(owner) ? space.spareBytes() : Long.MAX_VALUE;
+    private void readSpace() {
+        space = disk.space();
+        ownWrites.update(space);
     }
 
     private void forgetIncidents() {
         stops.clear();
         Instant oldest = time.instant().minus(MIN_ALERT_TIME);
         incidents.values().removeIf(incident -> incident.at().isBefore(oldest));
+        ownWrites.setBlamed(incidents.keySet());
     }
 
     private void survey(Optional<DiskSurvey> earlier, Map<Place, Set<SessionId>> writers) throws InterruptedException {
         long freeBefore = space.freeBytes();
         Map<Place, Long> sizes = measure(known);
-        space = disk.space();
+        readSpace();
         DiskSurvey survey = new DiskSurvey((freeBefore + space.freeBytes()) / 2, sizes, disk.writtenBytesByUid());
         last = Optional.of(survey);
         known.retainAll(writers.keySet());
@@ -207,6 +210,7 @@ final class DiskGuard implements AlertSource {
         Alert alert = FILLED.with("user", place.owner(), "node", node, "directory", place.directory(), "size", size);
         if (incidents.put(place.owner(), new Incident(alert, time.instant())) == null)
             log.warn("a user is filling the disk user={} path={} growth={}", place.owner(), place.directory(), size);
+        ownWrites.setBlamed(incidents.keySet());
     }
 
     @Override

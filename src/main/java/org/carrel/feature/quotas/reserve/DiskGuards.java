@@ -11,6 +11,7 @@ import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
 import org.carrel.base.file.FreeSpace;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.files.api.DiskWrites;
 import org.carrel.feature.quotas.disk.HomeMeter;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.NodeContext;
@@ -18,7 +19,7 @@ import org.carrel.session.agent.Agent;
 
 /// Runs a `DiskGuard` for the disk of the homes and for the disk of the sessions' temporary files, which are
 /// usually the same disk.
-public final class DiskGuards implements AlertSource, AutoCloseable {
+public final class DiskGuards implements AlertSource, DiskWrites, AutoCloseable {
     /// The pause between two checks is the time that a fast disk needs for what may be written, within limits.
     private static final long FAST_BYTES_PER_MILLISECOND = 2L << 20;
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
@@ -27,6 +28,8 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
     private final NodeContext node;
     private final ProcessLauncher launcher;
     private final HomeMeter meter;
+    private final OwnWrites homeWrites;
+    private volatile boolean hasWrites;
     private volatile List<DiskGuard> guards = List.of();
     private volatile Optional<Loop> loop = Optional.empty();
 
@@ -34,6 +37,7 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
         this.node = node;
         this.launcher = node.apps.processLauncher;
         this.meter = meter;
+        this.homeWrites = new OwnWrites(node.settings.sessions().hasDiskGuard());
     }
 
     /// The loop has a platform thread, because reading the free space blocks if a file server hangs.
@@ -48,19 +52,31 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
         loop.ifPresent(Loop::request);
     }
 
-    /// Returns how much Carrel may add to a home on this node.
-    public long remainingBytes(Owner owner) {
-        return guards.stream()
-                .mapToLong(guard -> guard.remainingBytes(owner))
-                .min()
-                .orElse(Long.MAX_VALUE);
+    /// Each step asks for a check, because the loop is slow or idle while the node has no sessions.
+    @Override
+    public DiskWrites.Write startWrite(Owner user, boolean isUrgent) {
+        DiskWrites.Write write = homeWrites.startWrite(user, isUrgent);
+        return new DiskWrites.Write() {
+            @Override
+            public boolean admit(long bytes) {
+                hasWrites = true;
+                wake();
+                return write.admit(bytes);
+            }
+
+            @Override
+            public void end() {
+                write.end();
+                wake();
+            }
+        };
     }
 
     private Trigger check(Agent agent) throws InterruptedException {
         boolean hasSessions = agent.current().sessions().values().stream()
                 .anyMatch(session -> session.state().isLive());
-        // The homes' directory may be created or mounted later, so the disks are chosen when a session needs them.
-        if (guards.isEmpty() && hasSessions) guards = createGuards(agent);
+        // The homes' directory may be created or mounted later, so the disks are chosen when they are first used.
+        if (guards.isEmpty() && (hasSessions || hasWrites)) guards = createGuards(agent);
         long spareBytes = Long.MAX_VALUE;
         for (DiskGuard guard : guards) spareBytes = Math.min(spareBytes, guard.check());
         long millis = Math.clamp(spareBytes / FAST_BYTES_PER_MILLISECOND, MIN_PAUSE.toMillis(), MAX_PAUSE.toMillis());
@@ -90,7 +106,8 @@ public final class DiskGuards implements AlertSource, AutoCloseable {
         DiskGuard.Killer killer = agent::kill;
         Optional<DiskGuard.Killer> ifEnabled =
                 node.settings.sessions().hasDiskGuard() ? Optional.of(killer) : Optional.empty();
-        return new DiskGuard(node.settings.node().name(), disk, ifEnabled, node.time);
+        OwnWrites writes = content == LocalDisk.Content.STATE ? new OwnWrites(false) : homeWrites;
+        return new DiskGuard(node.settings.node().name(), disk, writes, ifEnabled, node.time);
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
@@ -202,6 +203,33 @@ class AccountFilesTest {
                     while (true) out.write(new byte[8192]);
                 }));
         assertThat(home).isEmptyDirectory();
+    }
+
+    @Test
+    void the_node_that_writes_stops_an_endless_upload_at_the_reserve() {
+        AtomicLong spareBytes = new AtomicLong(500_000);
+        fixture.disk = (_, _) -> bytes -> spareBytes.addAndGet(-bytes) >= 0;
+        assertFails(
+                Reason.DISK_FULL,
+                () -> files.write(ada, path("a"), false, out -> {
+                    while (true) out.write(new byte[8192]);
+                }));
+        assertThat(home).isEmptyDirectory();
+    }
+
+    @Test
+    void a_user_who_gets_no_space_can_still_rename_and_delete() throws Exception {
+        write("from/a", "old");
+        fixture.disk = (_, isUrgent) -> _ -> isUrgent;
+        assertFails(Reason.DISK_FULL, () -> write("from/a", "new"));
+        try (FileTree tree = files.readTree(ada, path("from"), HOME)) {
+            assertFails(Reason.DISK_FULL, () -> files.addTree(ada, path("to"), tree));
+        }
+        files.forDeadline().write(ada, path("collected"), false, out -> out.write('x'));
+        files.rename(ada, path("from/a"), path("b"));
+        assertThat(home.resolve("b")).hasContent("old");
+        files.delete(ada, path("b"));
+        assertThat(home.resolve("b")).doesNotExist();
     }
 
     @Test

@@ -23,6 +23,7 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.DiskWrites;
 import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.homes.api.HomeGuard;
@@ -47,6 +48,9 @@ public final class FilesFixture implements AutoCloseable {
     /// A test can replace the real worker.
     volatile FileWorkers workers;
 
+    /// A test can limit what the node writes.
+    volatile DiskWrites disk = DiskWrites.NONE;
+
     /// A test can claim that the homes are on another node, which never responds.
     volatile HomeLocations locations = HomeLocations.EMPTY;
 
@@ -68,6 +72,7 @@ public final class FilesFixture implements AutoCloseable {
                 users,
                 GroupFolders.NONE,
                 WriteLimits.NONE,
+                (user, isUrgent) -> disk.startWrite(user, isUrgent),
                 () -> 0,
                 queueTimeout));
         Node node = new FakeNode() {

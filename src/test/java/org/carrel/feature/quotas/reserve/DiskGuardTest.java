@@ -16,7 +16,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.base.file.FreeSpace;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.files.api.DiskWrites;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.SharedTmp;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +38,7 @@ class DiskGuardTest {
     private final Map<Integer, Long> writtenBytes = new HashMap<>();
     private final AtomicInteger measurements = new AtomicInteger();
     private final List<SessionId> stopped = new ArrayList<>();
+    private final OwnWrites ownWrites = new OwnWrites(true);
     private long free = 2000;
     private Instant now = Instant.EPOCH;
     private DiskGuard guard;
@@ -73,7 +76,7 @@ class DiskGuardTest {
     @BeforeEach
     void open() throws InterruptedException {
         DiskGuard.Killer killer = (sessions, _) -> stopped.addAll(sessions);
-        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), Optional.of(killer), () -> now);
+        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), ownWrites, Optional.of(killer), () -> now);
         guard.check();
     }
 
@@ -157,10 +160,30 @@ class DiskGuardTest {
         sizes.put(BEN, 20L);
         write(ADA, 1600);
         assertThat(stopped).containsExactly(OF_ADA);
-        assertThat(guard.remainingBytes(ADA.owner())).isZero();
-        assertThat(guard.remainingBytes(BEN.owner())).isEqualTo(Long.MAX_VALUE);
+        assertThat(admits(ADA.owner(), 1)).isFalse();
+        assertThat(admits(BEN.owner(), 1)).isTrue();
         write(ADA, -1600);
-        assertThat(guard.remainingBytes(ADA.owner())).isEqualTo(Long.MAX_VALUE);
+        assertThat(admits(ADA.owner(), 1400)).isTrue();
+        assertThat(admits(ADA.owner(), 100)).as("an upload into the reserve").isFalse();
+    }
+
+    @Test
+    void the_uploads_of_one_user_leave_a_part_of_the_reserve_to_the_others() throws InterruptedException {
+        assertThat(admits(ADA.owner(), 1600)).isTrue();
+        free -= 1600;
+        guard.check();
+        assertThat(admits(ADA.owner(), 20)).isFalse();
+        assertThat(admits(BEN.owner(), 20)).isTrue();
+        free += 200;
+        guard.check();
+        assertThat(admits(ADA.owner(), 200)).isTrue();
+    }
+
+    @Test
+    void collected_work_and_the_storage_of_a_course_are_never_refused() throws InterruptedException {
+        write(ADA, 1600);
+        assertThat(ownWrites.startWrite(ADA.owner(), true).admit(1)).isTrue();
+        assertThat(admits(Owner.Role.STORAGE.of("course.1"), 200)).isTrue();
     }
 
     @Test
@@ -208,11 +231,19 @@ class DiskGuardTest {
 
     @Test
     void an_upgraded_installation_only_gets_the_alert() throws InterruptedException {
-        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), Optional.empty(), () -> now);
+        OwnWrites unlimited = new OwnWrites(false);
+        guard = new DiskGuard(new NodeName("n1"), new FakeDisk(), unlimited, Optional.empty(), () -> now);
         guard.check();
         write(ADA, 1600);
         assertThat(accusations()).hasSize(1);
-        assertThat(guard.remainingBytes(ADA.owner())).isEqualTo(Long.MAX_VALUE);
+        assertThat(unlimited.startWrite(ADA.owner(), false).admit(1)).isTrue();
+    }
+
+    private boolean admits(Owner user, long size) {
+        DiskWrites.Write upload = ownWrites.startWrite(user, false);
+        boolean isAdmitted = upload.admit(size << 20);
+        upload.end();
+        return isAdmitted;
     }
 
     private Place joinFolder(Place home, SessionId session, int uid) throws InterruptedException {
