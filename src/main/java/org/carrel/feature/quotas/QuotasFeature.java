@@ -96,7 +96,7 @@ public final class QuotasFeature implements Feature {
                 WriteLimits.class, new UploadLimits(use, node.users.registry, meter, node.time, workspaces::bytesOf));
         node.extensions.provide(DiskWrites.class, guards);
         Baselines baselines = new Baselines(node.store, use, node.users.registry, meter, node.time);
-        node.extensions.provide(HomeAdditions.class, baselines);
+        node.extensions.provide(HomeAdditions.class, guards.watching(baselines));
         node.extensions.provide(LaunchObserver.class, (session, owner) -> {
             guards.wake();
             baselines.beforeLaunch(session, owner);

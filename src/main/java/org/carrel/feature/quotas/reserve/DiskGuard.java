@@ -83,6 +83,7 @@ final class DiskGuard implements AlertSource {
     private final Map<Owner, Incident> incidents = new ConcurrentHashMap<>();
     /// The directories that have been in use since the last survey. A session may end before the next one.
     private final Set<Place> known = new HashSet<>();
+    private Set<Place> inUse = Set.of();
     /// How often each user has been stopped since the disk last had its reserve.
     private final Map<Owner, Integer> stops = new HashMap<>();
     private final Set<SessionId> stopped = new HashSet<>();
@@ -107,6 +108,8 @@ final class DiskGuard implements AlertSource {
             last = Optional.empty();
             suspect = Optional.empty();
             known.clear();
+            inUse = Set.of();
+            var _ = ownWrites.takeEnded();
             return space.reserveBytes() == 0 ? Long.MAX_VALUE : space.spareBytes();
         }
         Map<Place, Set<SessionId>> writers = disk.writers();
@@ -115,9 +118,11 @@ final class DiskGuard implements AlertSource {
             if (stops.getOrDefault(entry.getKey().owner(), 0) >= MAX_STOPS)
                 stop(entry.getValue(), STILL_LOW.then(DiskMonitor.DELETE_FILES));
         Set<Place> added = new HashSet<>(writers.keySet());
-        added.removeAll(known);
+        added.removeAll(inUse);
+        inUse = Set.copyOf(writers.keySet());
         known.addAll(added);
-        Optional<DiskSurvey> earlier = last;
+        // A home may have been moved or restored while no session used it.
+        Optional<DiskSurvey> earlier = added.isEmpty() ? last : last.map(it -> it.without(added));
         if (earlier.isEmpty() || earlier.get().isOutdatedAt(space.freeBytes())) {
             survey(earlier, writers);
             // The space is changing, so the next check must follow soon.
@@ -141,20 +146,21 @@ final class DiskGuard implements AlertSource {
 
     private void survey(Optional<DiskSurvey> earlier, Map<Place, Set<SessionId>> writers) throws InterruptedException {
         long freeBefore = space.freeBytes();
+        Map<Owner, Long> endedBefore = ownWrites.takeEnded();
         Map<Place, Long> sizes = measure(known);
+        Map<Owner, Long> ownBytes = ownWrites.withRecent(endedBefore);
         readSpace();
         DiskSurvey survey = new DiskSurvey((freeBefore + space.freeBytes()) / 2, sizes, disk.writtenBytesByUid());
         last = Optional.of(survey);
         known.retainAll(writers.keySet());
         // If the next survey would end below the reserve, waiting for it would be too late.
         boolean isUrgent = space.isLow() || freeBefore - space.freeBytes() > space.spareBytes();
-        Optional<DiskSurvey.Cause> cause = earlier.flatMap(survey::causeOfLossSince);
+        Optional<DiskSurvey.Cause> cause = earlier.flatMap(it -> survey.causeOfLossSince(it, ownBytes));
         suspect = cause.map(this::accumulate);
         if (!isUrgent || cause.isEmpty() || suspect.filter(this::isToBlame).isEmpty()) return;
         report(cause.get());
         Place place = cause.get().place();
-        boolean isInMyFiles = place instanceof Place.Home || place instanceof Place.InFolder;
-        Message why = isInMyFiles ? FILLING.then(DiskMonitor.DELETE_FILES) : FILLING;
+        Message why = place.isInMyFiles() ? FILLING.then(DiskMonitor.DELETE_FILES) : FILLING;
         if (stop(writers.getOrDefault(place, Set.of()), why)) stops.merge(place.owner(), 1, Integer::sum);
     }
 

@@ -12,6 +12,7 @@ import org.carrel.base.Trigger;
 import org.carrel.base.file.FreeSpace;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.DiskWrites;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.quotas.disk.HomeMeter;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.NodeContext;
@@ -70,6 +71,11 @@ public final class DiskGuards implements AlertSource, DiskWrites, AutoCloseable 
                 wake();
             }
         };
+    }
+
+    /// Returns additions that also keep the guard from blaming a session for the added files.
+    public HomeAdditions watching(HomeAdditions additions) {
+        return (user, addition) -> homeWrites.add(user, () -> additions.add(user, addition));
     }
 
     private Trigger check(Agent agent) throws InterruptedException {

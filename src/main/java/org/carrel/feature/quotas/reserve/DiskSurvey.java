@@ -3,6 +3,7 @@ package org.carrel.feature.quotas.reserve;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.carrel.domain.user.Owner;
 
 /// The free space of a disk, and the sizes of its directories at the same time.
@@ -34,14 +35,23 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes, Map<Integer, Long> wri
         return new DiskSurvey(freeBytes, all, writtenBytes);
     }
 
+    DiskSurvey without(Set<Place> places) {
+        Map<Place, Long> rest = new HashMap<>(sizes);
+        rest.keySet().removeAll(places);
+        return new DiskSurvey(freeBytes, rest, writtenBytes);
+    }
+
     /// Finds the owner whose growth explains more than half of the space that was lost since an earlier survey.
-    Optional<Cause> causeOfLossSince(DiskSurvey earlier) {
+    /// @param ownBytes how much Carrel itself may have written for each owner in the meantime
+    Optional<Cause> causeOfLossSince(DiskSurvey earlier, Map<Owner, Long> ownBytes) {
         long lostBytes = earlier.freeBytes() - freeBytes;
         if (lostBytes < MIN_CHANGE_BYTES / 2) return Optional.empty();
         Map<Place, Long> byPlace = new HashMap<>();
         Map<Owner, Long> byOwner = new HashMap<>();
         sizes.forEach((place, bytes) -> {
             long growth = bytes - earlier.sizes().getOrDefault(place, bytes);
+            if (growth > 0 && place.isInMyFiles())
+                growth = Math.max(0, growth - ownBytes.getOrDefault(place.owner(), 0L));
             // The members of a group folder can write to the files of other members.
             if (place instanceof Place.InFolder folder) growth = Math.min(growth, writtenSince(earlier, folder.uid()));
             byPlace.put(place, growth);

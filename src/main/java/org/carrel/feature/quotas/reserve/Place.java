@@ -11,6 +11,10 @@ sealed interface Place {
 
     Path directory();
 
+    default boolean isInMyFiles() {
+        return this instanceof Home || this instanceof InFolder;
+    }
+
     record Home(Owner owner, Path directory) implements Place {}
 
     record SessionTmp(Owner owner, Path directory, SessionId session) implements Place {}

@@ -2,6 +2,7 @@ package org.carrel.feature.quotas.reserve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -145,6 +146,63 @@ class DiskGuardTest {
         guard.check();
         assertThat(accusations()).isEmpty();
         assertThat(stopped).isEmpty();
+    }
+
+    @Test
+    void a_handout_does_not_count_but_later_writes_of_the_session_do() throws InterruptedException {
+        assertThat(admits(BEN.owner(), 1600)).isTrue();
+        write(BEN, 1600);
+        assertThat(accusations()).isEmpty();
+        assertThat(stopped).isEmpty();
+        write(BEN, 200);
+        assertThat(stopped).containsExactly(OF_BEN);
+    }
+
+    @Test
+    void an_upload_does_not_count_when_its_file_appears_after_several_surveys() throws InterruptedException {
+        DiskWrites.Write upload = ownWrites.startWrite(BEN.owner(), false);
+        for (int i = 0; i < 2; i++) {
+            assertThat(upload.admit(800L << 20)).isTrue();
+            free -= 800;
+            if (i == 1) sizes.put(BEN, 1600L);
+            guard.check();
+        }
+        assertThat(accusations()).isEmpty();
+    }
+
+    @Test
+    void a_small_upload_does_not_hide_what_a_session_writes() throws InterruptedException {
+        assertThat(admits(ADA.owner(), 1)).isTrue();
+        write(ADA, 1600);
+        assertThat(stopped).containsExactly(OF_ADA);
+    }
+
+    @Test
+    void content_that_arrives_after_an_upload_has_failed_hides_nothing() throws InterruptedException {
+        DiskWrites.Write upload = ownWrites.startWrite(ADA.owner(), false);
+        upload.end();
+        assertThat(upload.admit(1000L << 20)).isTrue();
+        write(ADA, 1600);
+        assertThat(stopped).containsExactly(OF_ADA);
+    }
+
+    @Test
+    void recovered_files_do_not_count() throws IOException, InterruptedException {
+        Optional<String> folder = ownWrites.add(BEN.owner(), () -> {
+            write(BEN, 1600);
+            return Optional.of("from n2");
+        });
+        assertThat(folder).contains("from n2");
+        assertThat(accusations()).isEmpty();
+    }
+
+    @Test
+    void a_home_that_was_replaced_between_two_sessions_does_not_count() throws InterruptedException {
+        inUse.remove(BEN);
+        guard.check();
+        inUse.put(BEN, Set.of(new SessionId("c".repeat(16))));
+        write(BEN, 1600);
+        assertThat(accusations()).isEmpty();
     }
 
     @Test
