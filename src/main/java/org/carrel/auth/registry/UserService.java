@@ -220,7 +220,7 @@ public final class UserService {
     }
 
     public Outcome enable(UserId name) throws IOException, InterruptedException {
-        return change(name, Administered::enable);
+        return change(name, it -> it.enable(registry.writer()));
     }
 
     /// Removes the user and frees the name. A new user with the same name inherits nothing, unless an administrator

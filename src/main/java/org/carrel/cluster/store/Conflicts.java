@@ -15,6 +15,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.Right;
 
 /// Reports the changes that lost against a concurrent change. A merge is seen only once, and possibly by one gateway
 /// only, so conflicts are themselves replicated records. They contain no values, which may be secret.
@@ -35,8 +36,18 @@ public final class Conflicts implements AlertSource {
                             + " next change, or after three days")
             .per("field", "name")
             .clusterWide();
+    private static final AlertType OVERRIDDEN = AlertType.warning(
+                    "conflict.overridden",
+                    "a change to `{field}` of {name} was discarded, because a revocation or deletion on a gateway that"
+                            + " was out of contact has priority",
+                    "check with the owner whether the change is still wanted, and repeat it if so. This alert ends"
+                            + " when the right is granted again, or after three days")
+            .per("field", "name")
+            .clusterWide();
+    /// Stands for the revision of a revocation or deletion. No field has it, so 0.17.0 shows no alert for it.
+    private static final long REMOVAL = Long.MAX_VALUE;
 
-    /// @param winner the revision of the value that was kept
+    /// @param winner the revision of the value that was kept, or `REMOVAL`
     record Conflict(String type, String key, String field, long winner, Instant expires) {}
 
     private final ReplicatedStore store;
@@ -53,16 +64,30 @@ public final class Conflicts implements AlertSource {
         return conflicts;
     }
 
-    /// Records each change in `input` that the merge has discarded.
-    void compare(String type, String key, Edited input, Edited merged) {
+    /// Records each change in `input` that the merge with `other` has discarded.
+    void compare(String type, String key, Edited input, Edited other, Edited merged) {
         Map<String, Latest<?>> winners = merged.editedFields();
         input.editedFields().forEach((field, loser) -> {
             Latest<?> winner = winners.get(field);
-            if (winner == null || !winner.discards(loser)) return;
-            Conflict conflict = new Conflict(
-                    type, key, field, winner.revision(), store.now().plus(RETENTION));
-            conflicts.merge(Map.of(type + " " + key + " " + field, conflict));
+            if (winner != null && winner.discards(loser)) report(type, key, field, winner.revision());
         });
+        Map<String, Right> others = other.editedRights();
+        Map<String, Right> results = merged.editedRights();
+        input.editedRights().forEach((field, right) -> {
+            if (isRevoked(results, field)
+                    && others.getOrDefault(field, Right.NEVER_GIVEN).lacksGrantOf(right))
+                report(type, key, field, REMOVAL);
+        });
+    }
+
+    private static boolean isRevoked(Map<String, Right> rights, String field) {
+        Right right = rights.get(field);
+        return right != null && !right.inForce();
+    }
+
+    private void report(String type, String key, String field, long winner) {
+        Conflict conflict = new Conflict(type, key, field, winner, store.now().plus(RETENTION));
+        conflicts.merge(Map.of(type + " " + key + " " + field, conflict));
     }
 
     @Override
@@ -71,7 +96,7 @@ public final class Conflicts implements AlertSource {
                 .filter(it -> store.now().isBefore(it.expires) && isUnchanged(it))
                 .sorted(Comparator.comparing(Conflict::expires))
                 .limit(MAX_ALERTS)
-                .map(it -> DISCARDED.with("field", it.field, "name", nameOf(it.key)))
+                .map(it -> (it.winner == REMOVAL ? OVERRIDDEN : DISCARDED).with("field", it.field, "name", nameOf(it.key)))
                 .toList();
     }
 
@@ -79,8 +104,13 @@ public final class Conflicts implements AlertSource {
         return recordsOf(
                         conflict.key,
                         store.maps().filter(map -> map.type().name().equals(conflict.type)))
-                .flatMap(record -> Stream.ofNullable(record.editedFields().get(conflict.field)))
-                .anyMatch(field -> field.revision() == conflict.winner);
+                .anyMatch(record -> isUnchanged(conflict, record));
+    }
+
+    private static boolean isUnchanged(Conflict conflict, Edited record) {
+        if (conflict.winner == REMOVAL) return isRevoked(record.editedRights(), conflict.field);
+        Latest<?> field = record.editedFields().get(conflict.field);
+        return field != null && field.revision() == conflict.winner;
     }
 
     /// A key may consist of several IDs, such as those of an assignment and a student.

@@ -130,8 +130,8 @@ public final class ReplicatedMap<V> {
         V merged = type.merge().apply(known, received);
         if (merged instanceof Edited result)
             store.conflicts().ifPresent(conflicts -> {
-                conflicts.compare(type.name(), key, (Edited) known, result);
-                conflicts.compare(type.name(), key, (Edited) received, result);
+                conflicts.compare(type.name(), key, (Edited) known, (Edited) received, result);
+                conflicts.compare(type.name(), key, (Edited) received, (Edited) known, result);
             });
         return merged;
     }

@@ -9,6 +9,11 @@ public interface Edited {
     /// Returns the fields by the names that the alert shows. A deleted record has none.
     Map<String, Latest<?>> editedFields();
 
+    /// Returns the rights that people grant, by the names that the alert shows.
+    default Map<String, Right> editedRights() {
+        return Map.of();
+    }
+
     /// Returns the name by which people know the thing with this record's key, if the key is only an ID.
     default Optional<String> displayName() {
         return Optional.empty();

@@ -29,12 +29,12 @@ public record LegacyRevision(long value) {
         return field.setAbove(Math.max(value, field.rankAt(now)), next, by);
     }
 
-    public Right grant(Right right) {
-        return right.merged(right(false)).grant();
+    public Right grant(Right right, String by) {
+        return right.merged(right(false)).grant(by);
     }
 
     public Right set(Right right, boolean wanted, String by) {
-        return wanted && !right.inForce() ? grant(right) : right.set(wanted, by);
+        return wanted && !right.inForce() ? grant(right, by) : right.set(wanted, by);
     }
 
     public Rights set(Rights rights, Set<String> wanted, String by) {

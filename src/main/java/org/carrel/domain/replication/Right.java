@@ -7,10 +7,13 @@ import java.util.Map;
 /// has already received. A concurrent revocation therefore stays in force.
 /// @param given whether the permission was ever granted
 /// @param revocations a counter for each writer that has revoked the permission. An odd value means that the writer's
-///     last revocation is in force. An even value means that the revocation was lifted
+///     last revocation is in force. An even value means that the revocation was lifted. A writer also counts
+///     its grants here, under a separate key. That count is even, so it has no effect on 0.17.0 either
 public record Right(boolean given, Map<String, Long> revocations) {
     public static final Right NEVER_GIVEN = new Right(false, Map.of());
     public static final Right GIVEN = new Right(true, Map.of());
+    /// Ends the keys under which writers count their grants.
+    public static final String GRANTS = "+";
 
     public Right {
         revocations = Map.copyOf(revocations);
@@ -26,6 +29,23 @@ public record Right(boolean given, Map<String, Long> revocations) {
         return new Right(true, lifted);
     }
 
+    /// Like [#grant()], but the grant is reported if it loses to a concurrent revocation.
+    public Right grant(String by) {
+        if (inForce()) return this;
+        Map<String, Long> counters = new HashMap<>(grant().revocations);
+        counters.merge(by + GRANTS, 2L, Long::sum);
+        return new Right(true, counters);
+    }
+
+    /// Returns whether `other` is in force after a change that this copy has not received. Imported counters
+    /// are ignored, because each node imports an earlier version's change separately.
+    public boolean lacksGrantOf(Right other) {
+        return other.inForce()
+                && other.revocations.entrySet().stream()
+                        .anyMatch(it -> !it.getKey().startsWith(LegacyRevision.WRITER)
+                                && it.getValue() > revocations.getOrDefault(it.getKey(), 0L));
+    }
+
     /// Revokes the right. The revocation is recorded even if the right is already revoked, because another node may
     /// be granting it concurrently.
     public Right revoke(String by) {
@@ -37,7 +57,7 @@ public record Right(boolean given, Map<String, Long> revocations) {
     /// Grants or revokes the right, unless it is already in the requested state.
     public Right set(boolean wanted, String by) {
         if (wanted == inForce()) return this;
-        return wanted ? grant() : revoke(by);
+        return wanted ? grant(by) : revoke(by);
     }
 
     public Right merged(Right other) {

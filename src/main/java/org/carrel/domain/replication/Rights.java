@@ -56,4 +56,11 @@ public record Rights(Map<String, Right> members, Right others) {
     public Right get(String member) {
         return members.getOrDefault(member, others);
     }
+
+    /// Returns the rights by the names that an alert about a discarded grant shows, such as `group staff`.
+    public Map<String, Right> named(String kind) {
+        Map<String, Right> named = new HashMap<>();
+        members.forEach((member, right) -> named.put(kind + " " + member, right));
+        return named;
+    }
 }

@@ -3,6 +3,7 @@ package org.carrel.domain.user;
 import static org.carrel.domain.Require.require;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -151,8 +152,8 @@ public record RegisteredUser(
                     : new Administered(removed, enabled, memberships, next, legacyRevision + 1);
         }
 
-        public Administered enable() {
-            return new Administered(removed, enabled.grant(), memberships, password, legacyRevision);
+        public Administered enable(String by) {
+            return new Administered(removed, enabled.grant(by), memberships, password, legacyRevision);
         }
 
         public Administered disable(String by) {
@@ -297,6 +298,13 @@ public record RegisteredUser(
     @Override
     public Map<String, Latest<?>> editedFields() {
         return administered.removed ? Map.of() : Map.of("password", administered.password);
+    }
+
+    @Override
+    public Map<String, Right> editedRights() {
+        Map<String, Right> rights = new HashMap<>(administered.memberships.named("group"));
+        rights.put("enabled", administered.enabled);
+        return rights;
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.carrel.domain.app.Variables;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
+import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
 
 /// The replicated secrets of one account. Every node has them, because any node may start the user's next session.
@@ -64,5 +65,10 @@ public record UserSecrets(Variables variables, Rights approvedApps) implements E
     @Override
     public Map<String, Latest<?>> editedFields() {
         return variables.editedFields();
+    }
+
+    @Override
+    public Map<String, Right> editedRights() {
+        return approvedApps.named("secrets for");
     }
 }

@@ -67,10 +67,12 @@ public final class LegacyRights {
     /// Returns the number of changes that upgraded nodes have made to the right.
     static long changes(Right right) {
         long changes = right.given() ? 1 : 0;
-        for (Map.Entry<String, Long> each : right.revocations().entrySet())
+        for (Map.Entry<String, Long> each : right.revocations().entrySet()) {
+            if (each.getKey().endsWith(Right.GRANTS)) continue;
             changes += each.getKey().equals(WRITER)
                     ? each.getValue() % COUNTERS_PER_REVISION == 2 ? 1 : 0
                     : each.getValue();
+        }
         return changes;
     }
 

@@ -27,8 +27,6 @@ class UnreportedConflictsTest {
             """,
             "The merge adds up the counts of all writers",
             "document-visits published-calls",
-            "Roles are rights, the listed name is only a label, and the confirmation follows the user's address",
-            "course-enrollments",
             "The record follows the address, whose conflicts `report-addresses` reports",
             "password-recovery",
             "The files of the losing home are set aside, and are returned to their owner",

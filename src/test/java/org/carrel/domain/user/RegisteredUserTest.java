@@ -100,7 +100,7 @@ class RegisteredUserTest {
             case 2 ->
                 user.with(
                         random.nextBoolean()
-                                ? user.administered().enable()
+                                ? user.administered().enable(by)
                                 : user.administered().disable(by));
             case 3 ->
                 user.with(user.provided().confirmed(someGroups(random), Optional.of("t" + random.nextInt(3)), by));

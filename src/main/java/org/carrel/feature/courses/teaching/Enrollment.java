@@ -1,10 +1,14 @@
 package org.carrel.feature.courses.teaching;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.domain.access.CourseRole;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
+import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
 import org.carrel.domain.user.AccountId;
 
@@ -22,7 +26,8 @@ public record Enrollment(
         Rights accepted,
         boolean created,
         Latest<String> listedName,
-        Latest<String> confirmation) {
+        Latest<String> confirmation)
+        implements Edited {
     private static final Latest<String> NO_TEXT = Latest.initial("");
 
     static Enrollment none(String course, AccountId account) {
@@ -95,5 +100,21 @@ public record Enrollment(
                 created || other.created,
                 listedName.merged(other.listedName),
                 confirmation.merged(other.confirmation));
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return Map.of();
+    }
+
+    /// An offer that has lost to a concurrent offer of a lower role counts as revoked.
+    @Override
+    public Map<String, Right> editedRights() {
+        Map<String, Right> roles = new HashMap<>();
+        for (CourseRole role : CourseRole.values()) {
+            Right offer = offered.get(role.name());
+            roles.put("role " + role.word(), offeredRole().equals(Optional.of(role)) ? offer : offer.revoke(""));
+        }
+        return roles;
     }
 }

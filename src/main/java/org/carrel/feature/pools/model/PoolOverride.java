@@ -73,7 +73,7 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
     }
 
     public PoolOverride drained(boolean draining, String by) {
-        Right next = draining ? serving.revoke(by) : changes.revisionOf(CHOICE).grant(serving);
+        Right next = draining ? serving.revoke(by) : changes.revisionOf(CHOICE).grant(serving, by);
         return new PoolOverride(size, next, changes.increment(CHOICE, by));
     }
 
@@ -84,5 +84,10 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
     @Override
     public Map<String, Latest<?>> editedFields() {
         return Map.of("size", size);
+    }
+
+    @Override
+    public Map<String, Right> editedRights() {
+        return Map.of("serving", serving);
     }
 }

@@ -253,6 +253,15 @@ public record AppRecord(
     }
 
     @Override
+    public Map<String, Right> editedRights() {
+        Map<String, Right> all = new HashMap<>(Map.of("trusted", trusted, "everybody", rights.everybody()));
+        all.putAll(rights.owners().named("owner"));
+        all.putAll(rights.viewers().named("viewer"));
+        all.putAll(rights.groups().named("group"));
+        return all;
+    }
+
+    @Override
     public Optional<String> displayName() {
         return Optional.of(labels.name().value());
     }

@@ -91,4 +91,11 @@ public record OptionValues(
     public Map<String, Latest<?>> editedFields() {
         return Map.copyOf(numbers);
     }
+
+    @Override
+    public Map<String, Right> editedRights() {
+        Map<String, Right> rights = new HashMap<>(flags);
+        lists.forEach((option, members) -> rights.putAll(members.named(option)));
+        return rights;
+    }
 }

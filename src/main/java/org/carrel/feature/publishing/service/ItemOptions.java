@@ -61,7 +61,7 @@ public final class ItemOptions {
     }
 
     public void set(String guid, Option.Flag option, boolean isOn) throws PublishRefusal {
-        if (isOn) update(guid, it -> it.with(option, it.of(option).grant()));
+        if (isOn) update(guid, it -> it.with(option, it.of(option).grant(records.writer())));
         else enforce(guid, it -> it.with(option, it.of(option).revoke(records.writer())));
     }
 
