@@ -77,6 +77,11 @@ public final class UserProfiles {
         public Map<String, Latest<?>> editedFields() {
             return erased ? Map.of() : Map.of("profile", profile);
         }
+
+        @Override
+        public boolean wasDeleted() {
+            return erased;
+        }
     }
 
     UserProfiles(ReplicatedStore store) throws IOException {

@@ -16,6 +16,7 @@ import org.carrel.base.AlertType;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
+import org.carrel.domain.replication.SeenChanges;
 
 /// Reports the changes that lost against a concurrent change. A merge is seen only once, and possibly by one gateway
 /// only, so conflicts are themselves replicated records. They contain no values, which may be secret.
@@ -29,6 +30,13 @@ public final class Conflicts implements AlertSource {
                             Comparator.comparingLong(Conflict::winner).thenComparing(Conflict::expires)),
                     MAX_RECORDS)
             .keptUntil(Conflict::expires);
+    /// A change that arrives later than this after a deletion is not reported.
+    private static final Duration DELETION_RETENTION = Duration.ofDays(30);
+
+    private static final int MAX_DELETIONS = 100_000;
+    private static final RecordType<Deletion> DELETIONS = RecordType.of(
+                    "deletions", Deletion.class, Deletion::merged, MAX_DELETIONS)
+            .keptUntil(Deletion::expires);
     private static final AlertType DISCARDED = AlertType.warning(
                     "conflict.discarded",
                     "two gateways changed `{field}` of {name} while they were out of contact, and one change was discarded",
@@ -50,12 +58,21 @@ public final class Conflicts implements AlertSource {
     /// @param winner the revision of the value that was kept, or `REMOVAL`
     record Conflict(String type, String key, String field, long winner, Instant expires) {}
 
+    /// What a gateway had seen of a record that it deleted. A deleted record may drop its fields.
+    record Deletion(SeenChanges seen, Instant expires) {
+        Deletion merged(Deletion other) {
+            return new Deletion(seen.merged(other.seen), expires.isAfter(other.expires) ? expires : other.expires);
+        }
+    }
+
     private final ReplicatedStore store;
     private final ReplicatedMap<Conflict> conflicts;
+    private final ReplicatedMap<Deletion> deletions;
 
     private Conflicts(ReplicatedStore store) throws IOException {
         this.store = store;
         conflicts = store.map(TYPE);
+        deletions = store.map(DELETIONS);
     }
 
     public static Conflicts watch(ReplicatedStore store) throws IOException {
@@ -64,8 +81,27 @@ public final class Conflicts implements AlertSource {
         return conflicts;
     }
 
+    /// Returns whether a batch must start with this type, because its other records are compared with it.
+    static boolean isMergedFirst(String type) {
+        return type.equals(DELETIONS.name());
+    }
+
+    /// Call this before the deletion is published, so that other gateways receive this record first.
+    void recordDeletion(String type, String key, Edited before) {
+        Deletion deletion = new Deletion(SeenChanges.of(before), store.now().plus(DELETION_RETENTION));
+        deletions.merge(Map.of(type + " " + key, deletion));
+    }
+
     /// Records each change in `input` that the merge with `other` has discarded.
     void compare(String type, String key, Edited input, Edited other, Edited merged) {
+        if (!merged.wasDeleted()) compareFields(type, key, input, other, merged);
+        else if (!input.wasDeleted())
+            deletions.get(type + " " + key).stream()
+                    .flatMap(deletion -> deletion.seen().unseenIn(input).stream())
+                    .forEach(field -> report(type, key, field, REMOVAL));
+    }
+
+    private void compareFields(String type, String key, Edited input, Edited other, Edited merged) {
         Map<String, Latest<?>> winners = merged.editedFields();
         input.editedFields().forEach((field, loser) -> {
             Latest<?> winner = winners.get(field);
@@ -96,7 +132,8 @@ public final class Conflicts implements AlertSource {
                 .filter(it -> store.now().isBefore(it.expires) && isUnchanged(it))
                 .sorted(Comparator.comparing(Conflict::expires))
                 .limit(MAX_ALERTS)
-                .map(it -> (it.winner == REMOVAL ? OVERRIDDEN : DISCARDED).with("field", it.field, "name", nameOf(it.key)))
+                .map(it -> (it.winner == REMOVAL ? OVERRIDDEN : DISCARDED)
+                        .with("field", it.field, "name", nameOf(it.key)))
                 .toList();
     }
 
@@ -108,7 +145,7 @@ public final class Conflicts implements AlertSource {
     }
 
     private static boolean isUnchanged(Conflict conflict, Edited record) {
-        if (conflict.winner == REMOVAL) return isRevoked(record.editedRights(), conflict.field);
+        if (conflict.winner == REMOVAL) return record.wasDeleted() || isRevoked(record.editedRights(), conflict.field);
         Latest<?> field = record.editedFields().get(conflict.field);
         return field != null && field.revision() == conflict.winner;
     }

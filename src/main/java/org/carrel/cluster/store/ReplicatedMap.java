@@ -106,7 +106,11 @@ public final class ReplicatedMap<V> {
             throw new WriteRefused("the cluster has reached its limit of " + type.maxRecords() + " " + type.name());
         V changed = change.apply(known);
         if (!type.isValid().test(key, changed)) throw new IllegalArgumentException("invalid record in " + type.name());
-        return known.map(it -> type.merge().apply(it, changed)).orElse(changed);
+        if (known.isEmpty()) return changed;
+        V next = type.merge().apply(known.get(), changed);
+        if (known.get() instanceof Edited before && !before.wasDeleted() && ((Edited) next).wasDeleted())
+            store.conflicts().ifPresent(conflicts -> conflicts.recordDeletion(type.name(), key, before));
+        return next;
     }
 
     /// Merges records that were written elsewhere, such as by an earlier version. The caller must have checked that

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -111,7 +112,10 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
     /// type belongs to a later Carrel version.
     public void receive(List<Change> changes, boolean fromGateway) {
         receiving = true;
-        for (ReplicatedMap<?> map : maps.values()) {
+        List<ReplicatedMap<?>> ordered = new ArrayList<>();
+        for (ReplicatedMap<?> map : maps.values())
+            ordered.add(Conflicts.isMergedFirst(map.type().name()) ? 0 : ordered.size(), map);
+        for (ReplicatedMap<?> map : ordered) {
             List<Change> ofType = changes.stream()
                     .filter(change -> map.type().name().equals(change.type()))
                     .toList();

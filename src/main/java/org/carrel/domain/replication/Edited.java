@@ -14,6 +14,11 @@ public interface Edited {
         return Map.of();
     }
 
+    /// Returns whether the record is permanently deleted, which discards all concurrent changes.
+    default boolean wasDeleted() {
+        return false;
+    }
+
     /// Returns the name by which people know the thing with this record's key, if the key is only an ID.
     default Optional<String> displayName() {
         return Optional.empty();

@@ -84,6 +84,11 @@ public record Latest<T>(
         return revocation * UPPER_HALF + seconds(now) + hundredths;
     }
 
+    /// Returns this change and the changes that its writer had seen.
+    Ancestry changes() {
+        return ancestry().plus(writer, revision);
+    }
+
     private Ancestry ancestry() {
         return Objects.requireNonNull(replaced);
     }
@@ -117,7 +122,7 @@ public record Latest<T>(
     }
 
     /// Each node imports an earlier version's change separately, possibly with another revision.
-    private boolean wasImported() {
+    boolean wasImported() {
         return writer.startsWith(LegacyRevision.WRITER);
     }
 }

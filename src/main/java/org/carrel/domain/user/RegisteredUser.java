@@ -311,4 +311,9 @@ public record RegisteredUser(
     public Optional<String> displayName() {
         return Optional.of(user.value());
     }
+
+    @Override
+    public boolean wasDeleted() {
+        return administered.removed;
+    }
 }

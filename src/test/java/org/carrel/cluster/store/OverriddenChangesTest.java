@@ -82,4 +82,28 @@ class OverriddenChangesTest {
         assertThat(left.ada().groups()).containsExactly("stats");
         assertThat(left.conflicts.activeAlerts()).isEmpty();
     }
+
+    @Test
+    void only_the_changes_that_the_remover_had_not_seen_are_reported() throws Exception {
+        right.setGroups("staff");
+        heal();
+        left.change((it, _) -> it.remove());
+        right.change((it, by) -> it.withPassword("second", clock.instant(), by));
+        right.setGroups("staff", "stats");
+        heal();
+        assertThat(right.ada().isRemoved()).isTrue();
+        assertThat(left.conflicts.activeAlerts())
+                .hasSize(2)
+                .anyMatch(it -> it.toString().contains("`password` of ada"))
+                .anyMatch(it -> it.toString().contains("`group stats` of ada"));
+    }
+
+    @Test
+    void an_outdated_copy_of_a_removed_user_is_not_reported() throws Exception {
+        left.change((it, by) -> it.withPassword("second", clock.instant(), by));
+        left.change((it, _) -> it.remove());
+        Stores.send(right.store, true, left.store, true);
+        heal();
+        assertThat(left.conflicts.activeAlerts()).isEmpty();
+    }
 }

@@ -15,7 +15,7 @@ class UnreportedConflictsTest {
             "Carrel writes the records itself, to note its own work or what it has observed",
             """
             acme-accounts acme-certificates acme-challenges acme-orders alert-notifications alert-reports
-            archived-accounts branches conflicts content-keys course-files course-storage disk-use file-users
+            archived-accounts branches conflicts content-keys course-files course-storage deletions disk-use file-users
             handout-deliveries home-additions job-mail last-seen page-errors pin-uses pool-accounts
             provider-profiles published-runs report-failure-notices revision-reports student-work writable-folders
             """,

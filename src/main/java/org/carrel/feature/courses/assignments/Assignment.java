@@ -182,4 +182,9 @@ public record Assignment(
     public Optional<String> displayName() {
         return Optional.of(definition.name);
     }
+
+    @Override
+    public boolean wasDeleted() {
+        return deleted;
+    }
 }

@@ -50,4 +50,9 @@ public record ScheduledAssignment(
     public Optional<String> displayName() {
         return assignment.displayName();
     }
+
+    @Override
+    public boolean wasDeleted() {
+        return assignment.deleted();
+    }
 }

@@ -160,4 +160,9 @@ public record CourseRecord(
     public Optional<String> displayName() {
         return Optional.of(title.value());
     }
+
+    @Override
+    public boolean wasDeleted() {
+        return deleted;
+    }
 }

@@ -249,6 +249,8 @@ public record AppRecord(
                 "address",
                 labels.address()));
         fields.putAll(variables.editedFields());
+        // A merge keeps the deployments of both sides, so only a deletion can discard this change.
+        fields.put("deployment", new Latest<>(history.nextSequence(), "", ""));
         return fields;
     }
 
@@ -264,5 +266,10 @@ public record AppRecord(
     @Override
     public Optional<String> displayName() {
         return Optional.of(labels.name().value());
+    }
+
+    @Override
+    public boolean wasDeleted() {
+        return deleted;
     }
 }

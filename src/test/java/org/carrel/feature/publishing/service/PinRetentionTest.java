@@ -177,6 +177,21 @@ class PinRetentionTest {
     }
 
     @Test
+    void a_deployment_that_loses_to_a_deletion_is_reported() throws Exception {
+        write(1);
+        lab.node(2).isPartitioned = true;
+        publishing().delete(ADA, pin);
+        lab.node(2).publishing.deploy(ADA, pin, OptionalInt.of(first.id()), true);
+        lab.node(2).isPartitioned = false;
+        lab.replicate();
+
+        assertThat(lab.node(2).conflicts.activeAlerts())
+                .singleElement()
+                .asString()
+                .contains("`deployment` of model");
+    }
+
+    @Test
     void the_writes_of_the_gateway_that_wrote_less_stay_until_later_writes_displace_them() throws Exception {
         keep(4);
         lab.replicate();
