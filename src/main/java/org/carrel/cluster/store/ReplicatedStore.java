@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -46,6 +47,7 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
     private final Duration replicationTimeout;
     private final ChangeLog log = new ChangeLog();
     private final Map<String, ReplicatedMap<?>> maps = new ConcurrentSkipListMap<>();
+    private final Map<NodeId, Instant> caughtUp = new ConcurrentHashMap<>();
     private volatile BooleanSupplier isGateway = () -> true;
     private volatile Optional<Conflicts> conflicts = Optional.empty();
     private volatile boolean receiving;
@@ -121,6 +123,16 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
                     .toList();
             if (!ofType.isEmpty() && map.type().writers().includes(fromGateway)) map.receive(ofType);
         }
+    }
+
+    /// Records that the node has no further changes for this node.
+    public void recordCaughtUp(NodeId node) {
+        caughtUp.put(node, now());
+    }
+
+    /// Returns when this node last had all of the node's changes, or `Instant.EPOCH` if it never had them.
+    public Instant lastCaughtUp(NodeId node) {
+        return caughtUp.getOrDefault(node, Instant.EPOCH);
     }
 
     /// A record that has changed.

@@ -59,6 +59,7 @@ public final class StoreReplication implements AutoCloseable {
         private final SocketAddress peer;
         private Cursor cursor = Cursor.START;
         private boolean fromGateway;
+        private boolean hasFailed;
 
         Follower(SocketAddress peer) {
             this.peer = peer;
@@ -76,10 +77,16 @@ public final class StoreReplication implements AutoCloseable {
             }
         }
 
+        @Override
+        public void failed() {
+            hasFailed = true;
+        }
+
         /// Fetches changes from the peer until none are left. Each request also acknowledges the previous
         /// batch, so it is sent without delay.
         private boolean poll() throws IOException, InterruptedException {
-            Duration wait = cursor.equals(Cursor.START) ? Duration.ZERO : MAX_WAIT;
+            // After a failure, scheduled handouts wait until the peer has responded.
+            Duration wait = hasFailed || cursor.equals(Cursor.START) ? Duration.ZERO : MAX_WAIT;
             while (true) {
                 Request request = new Request(cursor, wait.toMillis());
                 Response response;
@@ -97,7 +104,11 @@ public final class StoreReplication implements AutoCloseable {
                 boolean promoted = gateway && !fromGateway && !cursor.equals(Cursor.START);
                 fromGateway = gateway;
                 cursor = promoted ? Cursor.START : response.next();
-                if (response.changes().isEmpty()) return true;
+                if (response.changes().isEmpty()) {
+                    hasFailed = false;
+                    if (!promoted) store.recordCaughtUp(new NodeId(response.nodeId()));
+                    return true;
+                }
                 wait = Duration.ZERO;
             }
         }

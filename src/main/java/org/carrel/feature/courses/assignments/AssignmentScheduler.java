@@ -2,7 +2,6 @@ package org.carrel.feature.courses.assignments;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,11 +33,6 @@ final class AssignmentScheduler implements AutoCloseable {
 
         boolean isDue(Assignment assignment);
 
-        /// Returns whether the job must wait for the records of a gateway that has just come back into contact.
-        default boolean needsCurrentRecords(Assignment assignment) {
-            return false;
-        }
-
         void run(Assignment assignment) throws IOException, InterruptedException;
     }
 
@@ -49,7 +43,6 @@ final class AssignmentScheduler implements AutoCloseable {
     private final AssignmentStore store;
     private final NodeName node;
     private final Supplier<List<NodeName>> gateways;
-    private final GatewayReturns returns;
     private final ExecutorService threads;
     private final List<JobQueue> queues;
     private final Loop loop = Loop.of("assignments", CHECK_INTERVAL, this::check);
@@ -59,13 +52,11 @@ final class AssignmentScheduler implements AutoCloseable {
             List<Job> jobs,
             NodeName node,
             Supplier<List<NodeName>> gateways,
-            InstantSource time,
             ExecutorService threads) {
         this.store = store;
         this.node = node;
         this.gateways = gateways;
         this.threads = threads;
-        returns = new GatewayReturns(gateways, time);
         queues = jobs.stream()
                 .map(job -> new JobQueue(job, ConcurrentHashMap.newKeySet(), new Semaphore(job.maxConcurrent(), true)))
                 .toList();
@@ -81,14 +72,11 @@ final class AssignmentScheduler implements AutoCloseable {
     }
 
     void startDueJobs() {
-        boolean mayLackRecords = returns.mayLackRecords();
         for (Assignment assignment : store.all().toList()) {
             if (!mayClaim(assignment)) continue;
-            for (JobQueue queue : queues) {
-                if (mayLackRecords && queue.job().needsCurrentRecords(assignment)) continue;
+            for (JobQueue queue : queues)
                 if (queue.job().isDue(assignment) && queue.ids().add(assignment.id()))
                     execute(() -> run(queue, assignment));
-            }
         }
     }
 

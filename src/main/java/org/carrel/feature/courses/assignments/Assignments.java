@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.carrel.base.AlertSource;
 import org.carrel.base.audit.Audit;
@@ -28,10 +29,15 @@ public final class Assignments {
 
     /// @param apps returns the apps of a course
     Assignments(
-            CourseStorage storage, Function<String, List<App>> apps, NodeName node, InstantSource time, Audit audit) {
+            CourseStorage storage,
+            Function<String, List<App>> apps,
+            NodeName node,
+            BooleanSupplier mayLackRecords,
+            InstantSource time,
+            Audit audit) {
         var sync = new CourseFileSync(storage, time);
         var baselines = new BaselineReader(storage);
-        var handouts = new Handouts(storage, time);
+        var handouts = new Handouts(storage, mayLackRecords, time);
         var supplements = new Supplements(storage, handouts, new Corrections(storage, baselines), time);
         jobs = List.of(handouts, supplements, new WorkCollector(storage, sync, baselines, time, audit), sync);
 
@@ -69,7 +75,9 @@ public final class Assignments {
         };
         running.web().addRoutes(new CourseFileResources(storage, eraser, node.audit).routes());
         NodeName local = node.settings.node().name();
-        Assignments assignments = new Assignments(storage, apps, local, node.time, node.audit);
+        var returns = new GatewayReturns(
+                () -> GatewayReturns.Contacts.of(running.cluster().gateways(), node.store), node.time);
+        var assignments = new Assignments(storage, apps, local, returns::mayLackRecords, node.time, node.audit);
         running.web().addRoutes(assignments.routes);
         node.closer
                 .add(new AssignmentScheduler(
@@ -77,7 +85,6 @@ public final class Assignments {
                         assignments.jobs,
                         local,
                         running.cluster().gateways()::reachable,
-                        node.time,
                         Executors.newVirtualThreadPerTaskExecutor()))
                 .start(running.awaitSharedState());
     }

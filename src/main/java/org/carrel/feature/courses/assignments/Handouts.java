@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
@@ -30,11 +31,14 @@ final class Handouts implements AssignmentScheduler.Job {
     private final HomeInspector homes;
     private final AccountFiles files;
     private final RetrySchedule retries;
+    private final BooleanSupplier mayLackRecords;
     private final InstantSource time;
     private final Map<String, Instant> nextRecheck = new ConcurrentHashMap<>();
 
-    Handouts(CourseStorage storage, InstantSource time) {
+    /// @param mayLackRecords see [GatewayReturns]
+    Handouts(CourseStorage storage, BooleanSupplier mayLackRecords, InstantSource time) {
         this.storage = storage;
+        this.mayLackRecords = mayLackRecords;
         this.time = time;
         store = storage.store();
         rosters = storage.rosters();
@@ -50,6 +54,7 @@ final class Handouts implements AssignmentScheduler.Job {
 
     @Override
     public boolean isDue(Assignment assignment) {
+        if (isPaused(assignment)) return false;
         Optional<Instant> start = store.scheduledStart(assignment);
         if (start.isPresent()) return !assignment.deleted() && !start.get().isAfter(time.instant());
         return !assignment.deleted()
@@ -57,9 +62,9 @@ final class Handouts implements AssignmentScheduler.Job {
                         || rosters.students(assignment.course()).stream().anyMatch(it -> isDue(assignment, it)));
     }
 
-    @Override
-    public boolean needsCurrentRecords(Assignment assignment) {
-        return store.wasScheduled(assignment);
+    /// Returns whether a postponement may be about to arrive. Ask this before reading the start.
+    private boolean isPaused(Assignment assignment) {
+        return store.wasScheduled(assignment) && mayLackRecords.getAsBoolean();
     }
 
     @Override
@@ -71,6 +76,7 @@ final class Handouts implements AssignmentScheduler.Job {
         }
         for (CourseMember student : rosters.students(assignment.course()))
             if (!store.isDeleted(assignment)
+                    && !isPaused(assignment)
                     && store.scheduledStart(assignment).isEmpty()
                     && isDue(assignment, student)
                     && rosters.isStudent(assignment.course(), student.account()))

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.RandomBytes;
@@ -50,6 +51,7 @@ public final class AssignmentFixture implements CourseRosters {
     final HomeInspector homes = new HomeInspector(files, users, () -> locations, (_, _) -> unreturned);
     final List<AccountId> erased = new ArrayList<>();
     boolean isDeleted;
+    BooleanSupplier mayLackRecords = () -> false;
     final TestGateway first;
     private final Audit audit;
 
@@ -76,7 +78,8 @@ public final class AssignmentFixture implements CourseRosters {
                 store = new AssignmentStore(replicated, clock);
                 storage = new CourseStorage(store, rosters, homes);
                 node = new NodeName(name);
-                assignments = new Assignments(storage, _ -> List.of(), node, clock, audit);
+                assignments = new Assignments(
+                        storage, _ -> List.of(), node, () -> mayLackRecords.getAsBoolean(), clock, audit);
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
             }
@@ -84,21 +87,17 @@ public final class AssignmentFixture implements CourseRosters {
 
         void runDueJobs() {
             try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-                scheduler(thread).startDueJobs();
+                new AssignmentScheduler(
+                                store,
+                                assignments.jobs,
+                                node,
+                                () -> Stream.of("n1", "n2")
+                                        .map(NodeName::new)
+                                        .filter(it -> it.equals(node) || !unreachable.contains(it.value()))
+                                        .toList(),
+                                thread)
+                        .startDueJobs();
             }
-        }
-
-        AssignmentScheduler scheduler(ExecutorService thread) {
-            return new AssignmentScheduler(
-                    store,
-                    assignments.jobs,
-                    node,
-                    () -> Stream.of("n1", "n2")
-                            .map(NodeName::new)
-                            .filter(it -> it.equals(node) || !unreachable.contains(it.value()))
-                            .toList(),
-                    clock,
-                    thread);
         }
     }
 

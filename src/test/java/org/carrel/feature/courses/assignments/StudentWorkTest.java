@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.carrel.base.Alert;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.CourseRole;
@@ -251,24 +249,21 @@ class StudentWorkTest extends AssignmentSteps {
     }
 
     @Test
-    void a_scheduled_handout_waits_for_the_records_of_a_gateway_that_has_just_returned() throws Exception {
+    void a_running_handout_pauses_while_a_postponement_may_arrive() throws Exception {
+        course.roles.put("s2", CourseRole.STUDENT);
         post(LIST, new AssignmentRequest("Exam", "week1", inHours(9), inHours(1)));
-        course.unreachable.add("n2");
-        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-            AssignmentScheduler scheduler = course.first.scheduler(thread);
-            scheduler.startDueJobs();
-            thread.submit(() -> {}).get();
+        course.mayLackRecords = () -> files.stored.keySet().stream().anyMatch(it -> it.matches("s[12]/.*"));
+        advance(HOUR);
+        advance(HOUR);
+        assertThat(files.stored.keySet())
+                .filteredOn(it -> it.matches("s[12]/.*task.R"))
+                .hasSize(1);
 
-            course.unreachable.clear();
-            course.clock.advance(HOUR);
-            scheduler.startDueJobs();
-            thread.submit(() -> {}).get();
-            assertThat(files.stored.keySet()).noneMatch(it -> it.startsWith("s1/"));
-
-            course.clock.advance(GatewayReturns.CATCH_UP_TIME);
-            scheduler.startDueJobs();
-        }
-        assertThat(files.stored.keySet()).anyMatch(it -> it.startsWith("s1/"));
+        course.mayLackRecords = () -> false;
+        advance(HOUR);
+        assertThat(files.stored.keySet())
+                .filteredOn(it -> it.matches("s[12]/.*task.R"))
+                .hasSize(2);
     }
 
     @Test
