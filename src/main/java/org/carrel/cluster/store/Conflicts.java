@@ -132,8 +132,8 @@ public final class Conflicts implements AlertSource {
                 .filter(it -> store.now().isBefore(it.expires) && isUnchanged(it))
                 .sorted(Comparator.comparing(Conflict::expires))
                 .limit(MAX_ALERTS)
-                .map(it -> (it.winner == REMOVAL ? OVERRIDDEN : DISCARDED)
-                        .with("field", it.field, "name", nameOf(it.key)))
+                .map(it ->
+                        (it.winner == REMOVAL ? OVERRIDDEN : DISCARDED).with("field", it.field, "name", nameOf(it.key)))
                 .toList();
     }
 
