@@ -38,7 +38,8 @@ final class StudentFolder {
     private static final int MAX_NAMES_LENGTH = 1000;
 
     /// @param due files that were changed after this time get a remark
-    record Request(HomePath folder, Instant due, int maxEntries, Duration timeout) {}
+    /// @param isLastAttempt whether a home that is still unavailable must be replaced by its replica
+    record Request(HomePath folder, Instant due, int maxEntries, Duration timeout, boolean isLastAttempt) {}
 
     private final CourseMember student;
     private final HomeInspector homes;
@@ -51,6 +52,7 @@ final class StudentFolder {
     private final List<Fingerprint> fingerprints = new ArrayList<>();
     private WorkChanges changes = WorkChanges.UNKNOWN;
     private String outcome = WorkReceipt.INCOMPLETE;
+    private FileSource source = FileSource.HOME_OR_REPLICA;
     private @Nullable Instant replicaTime;
     private FileFailure.@Nullable Reason refusal;
     private int entryCount;
@@ -76,7 +78,7 @@ final class StudentFolder {
     void addTo(ZipWriter zip) throws IOException {
         FileTree tree;
         try {
-            tree = budget.run(() -> open(homes.files(), student, request.folder()));
+            tree = budget.run(this::openWork);
         } catch (IOException failed) {
             if (failed instanceof FileFailure known) refusal = known.reason();
             outcome = refusal == FileFailure.Reason.NOT_FOUND ? WorkReceipt.MISSING : WorkReceipt.FAILED;
@@ -103,7 +105,7 @@ final class StudentFolder {
     private void addLibraries(ZipWriter zip) throws IOException {
         FileTree tree;
         try {
-            tree = budget.run(() -> open(homes.files(), student, request.folder()));
+            tree = budget.run(this::openWork);
         } catch (IOException failed) {
             remarks.add("could not read the package library: " + failed.getMessage());
             return;
@@ -135,7 +137,6 @@ final class StudentFolder {
             noteFailover("work that was saved on " + failover.from() + " after "
                     + failover.replicaTime().truncatedTo(ChronoUnit.SECONDS)
                     + " may be missing, because that node failed");
-        FileSource source = FileSource.HOME_OR_REPLICA;
         for (HomePath copy : inspect(() -> homes.returnedCopies(student.account(), request.folder(), source))
                 .orElse(List.of())) {
             String prefix = "recovered/" + student.user().externalName() + "/"
@@ -182,6 +183,22 @@ final class StudentFolder {
         for (var next = next(entries); next.isPresent(); next = next(entries)) add(zip, prefix, next.get());
         remarks.addAll(entries.remarks());
         return entries;
+    }
+
+    /// A node can respond although its homes are unavailable, for example if their disk is not mounted.
+    private FileTree openWork() throws IOException, InterruptedException {
+        try {
+            return open(homes.files(), student, request.folder());
+        } catch (FileFailure failed) {
+            if (!request.isLastAttempt() || failed.reason() != FileFailure.Reason.UNAVAILABLE) throw failed;
+            try {
+                FileTree tree = homes.files().readTree(student.account(), request.folder(), FileSource.REPLICA);
+                source = FileSource.REPLICA;
+                return tree;
+            } catch (FileFailure inReplica) {
+                throw failed;
+            }
+        }
     }
 
     static FileTree open(AccountFiles files, CourseMember student, HomePath folder)

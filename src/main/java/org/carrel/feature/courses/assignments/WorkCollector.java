@@ -29,7 +29,7 @@ final class WorkCollector implements AssignmentScheduler.Job {
     /// This is well below the time after which an idle write of the archive expires.
     private static final Duration STUDENT_TIMEOUT = Duration.ofSeconds(60);
     /// The pause before each pass over the class. Later passes read the homes that were unavailable, for example
-    /// during a move.
+    /// during a move. The last pass falls back to their replicas.
     private static final List<Duration> PAUSES = List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(20));
     /// Excel reads a CSV file as UTF-8 only if it starts with this mark.
     private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -151,10 +151,11 @@ final class WorkCollector implements AssignmentScheduler.Job {
             for (Duration pause : PAUSES) {
                 if (remaining.isEmpty()) break;
                 Thread.sleep(pause);
+                boolean isLast = pause.equals(PAUSES.getLast());
                 for (CourseMember student : remaining) {
                     if (!rosters.isStudent(assignment.course(), student.account())) continue;
                     out.flush(); // This keeps the write from expiring while students yield no files.
-                    folders.put(student, addStudent(zip, assignment, collection, student, maxEntries));
+                    folders.put(student, addStudent(zip, assignment, collection, student, maxEntries, isLast));
                 }
                 remaining = folders.entrySet().stream()
                         .filter(it -> it.getValue().wasUnavailable())
@@ -192,14 +193,19 @@ final class WorkCollector implements AssignmentScheduler.Job {
     }
 
     private StudentFolder addStudent(
-            ZipWriter zip, Assignment assignment, WorkCollection collection, CourseMember student, int maxEntries)
+            ZipWriter zip,
+            Assignment assignment,
+            WorkCollection collection,
+            CourseMember student,
+            int maxEntries,
+            boolean isLast)
             throws IOException, InterruptedException {
         Instant due = store.progressOf(assignment, student.account())
                 .extensionOf(assignment)
                 .filter(collection.due()::isBefore)
                 .orElse(collection.due());
-        var request =
-                new StudentFolder.Request(assignment.definition().studentFolder(), due, maxEntries, STUDENT_TIMEOUT);
+        var request = new StudentFolder.Request(
+                assignment.definition().studentFolder(), due, maxEntries, STUDENT_TIMEOUT, isLast);
         StudentFolder folder = new StudentFolder(student, storage.homes().forDeadline(), request, time.instant());
         boolean hadHandout = store.workOf(assignment, student.account()).handedOut();
         folder.addTo(zip);

@@ -11,6 +11,11 @@ public sealed interface FileSource {
     /// The home, or its newest replica if the home's node is unreachable.
     FileSource HOME_OR_REPLICA = new Current(true);
 
+    /// The newest replica, for a home whose node responds but cannot read it.
+    FileSource REPLICA = new Replica();
+
+    record Replica() implements FileSource {}
+
     record Current(boolean allowsReplica) implements FileSource {}
 
     /// The snapshot that a node took at a certain time.

@@ -85,6 +85,8 @@ public record FileRouter(
                         .orElseThrow(() -> unreachable(node));
             case FileSource.Current(var allowsReplica) ->
                 allowsReplica ? openHomeOrReplica(account) : open(account, Access.READ);
+            case FileSource.Replica() ->
+                startReplica(account).orElseThrow(() -> new FileFailure(Reason.UNAVAILABLE, "no replica is available"));
         };
     }
 
@@ -106,13 +108,16 @@ public record FileRouter(
     private WorkerConnection openHomeOrReplica(AccountId account) throws IOException, InterruptedException {
         NodeName node = homeNode(account);
         Optional<WorkerConnection> home = start(node, request(account, Access.READ));
-        if (home.isPresent()) return home.get();
-        ReplicaLocator.Location replica = replicas.newest(user(account)).orElseThrow(() -> unreachable(node));
+        return home.isPresent() ? home.get() : startReplica(account).orElseThrow(() -> unreachable(node));
+    }
+
+    private Optional<WorkerConnection> startReplica(AccountId account) throws IOException, InterruptedException {
+        Optional<ReplicaLocator.Location> replica = replicas.newest(user(account));
+        if (replica.isEmpty()) return Optional.empty();
+        long millis = replica.get().at().toEpochMilli();
         return start(
-                        replica.node(),
-                        new NodeFiles.Start(
-                                account.value(), Access.REPLICA, replica.at().toEpochMilli(), false, purpose.name()))
-                .orElseThrow(() -> unreachable(node));
+                replica.get().node(),
+                new NodeFiles.Start(account.value(), Access.REPLICA, millis, false, purpose.name()));
     }
 
     private NodeFiles.Start request(AccountId account, Access access) {

@@ -2,6 +2,7 @@ package org.carrel.feature.courses.assignments;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
@@ -255,6 +256,29 @@ class AssignmentsTest extends AssignmentSteps {
     }
 
     @Test
+    void a_home_that_stays_unavailable_is_read_from_its_replica() throws Exception {
+        handOut();
+        files.unmounted.add("s1");
+        files.replicas.put("s1", Instant.EPOCH);
+
+        assertThat(collectFirstStudent(false).wasUnavailable()).isTrue();
+        StudentFolder last = collectFirstStudent(true);
+        assertThat(last.receipt().replicaTime()).isEqualTo(Instant.EPOCH);
+        assertThat(last.receipt().files()).isEqualTo(1);
+
+        files.replicas.clear();
+        assertThat(collectFirstStudent(true).summaryLine(null)).contains("failed", "not mounted");
+    }
+
+    private StudentFolder collectFirstStudent(boolean isLastAttempt) throws IOException {
+        HomePath path = new HomePath(folder.substring(1, folder.length() - 1));
+        var request = new StudentFolder.Request(path, Instant.EPOCH, 10, HOUR, isLastAttempt);
+        var work = new StudentFolder(course.students("stats").getFirst(), course.homes, request, Instant.EPOCH);
+        work.addTo(new ZipWriter(OutputStream.nullOutputStream()));
+        return work;
+    }
+
+    @Test
     void a_gateway_with_a_full_disk_still_collects() throws Exception {
         handOut();
         course.disk.setFull(true);
@@ -267,7 +291,8 @@ class AssignmentsTest extends AssignmentSteps {
         try (var stalled = new PipedInputStream(new PipedOutputStream());
                 var zip = new ZipWriter(OutputStream.nullOutputStream())) {
             files.extraEntries.put("s1", List.of(new FileEntries.Item(MemoryHomes.entry("slow", 1), stalled)));
-            var request = new StudentFolder.Request(new HomePath("work"), Instant.EPOCH, 10, Duration.ofMillis(200));
+            var request =
+                    new StudentFolder.Request(new HomePath("work"), Instant.EPOCH, 10, Duration.ofMillis(200), false);
             var work = new StudentFolder(course.students("stats").getFirst(), course.homes, request, Instant.EPOCH);
             work.addTo(zip);
             assertThat(work.summaryLine(null)).containsAnyOf("interrupted in slow", "too slowly");

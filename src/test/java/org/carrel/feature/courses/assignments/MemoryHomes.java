@@ -35,6 +35,8 @@ final class MemoryHomes implements AccountFiles {
     final Set<String> down = new HashSet<>();
     /// The users whose home is unavailable for one operation.
     final Set<String> moving = new HashSet<>();
+    /// The users whose node responds, but cannot read their homes.
+    final Set<String> unmounted = new HashSet<>();
     final Map<String, Instant> replicas = new HashMap<>();
     /// Entries that come first in a user's trees.
     final Map<String, List<FileEntries.Item>> extraEntries = new HashMap<>();
@@ -90,6 +92,9 @@ final class MemoryHomes implements AccountFiles {
     @Override
     public FileTree readTree(AccountId account, HomePath folder, FileSource source) throws IOException {
         String user = nameOf(account);
+        if (source.equals(FileSource.REPLICA) ? !replicas.containsKey(user) : unmounted.contains(user))
+            throw new FileFailure(
+                    FileFailure.Reason.UNAVAILABLE, source.equals(FileSource.REPLICA) ? "" : "not mounted");
         if (replicas.containsKey(user) && source.equals(FileSource.HOME)) throw new IOException("the node is down");
         String prefix = key(account, folder) + (folder.isRoot() ? "" : "/");
         if (stored.containsKey(user + "/" + folder.value())) throw new FileFailure(FileFailure.Reason.WRONG_TYPE);

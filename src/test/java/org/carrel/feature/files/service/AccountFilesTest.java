@@ -301,7 +301,11 @@ class AccountFilesTest {
     @Test
     void the_replica_is_read_only_on_request() throws Exception {
         write("a", "a");
+        assertFails(Reason.UNAVAILABLE, () -> tree(FileSource.REPLICA));
         Instant time = fixture.snapshot("ada");
+        try (FileTree tree = files.readTree(ada, ROOT, FileSource.REPLICA)) {
+            assertThat(tree.replicaTime()).contains(time);
+        }
         fixture.locations =
                 HomeLocations.EMPTY.with(new UserId("ada"), new HomeLocations.Entry(new NodeName("down"), 1));
         assertFails(Reason.UNAVAILABLE, () -> tree(HOME));
