@@ -248,7 +248,8 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
             if (HomesDirectory.content(returned) == Content.EMPTY) return Optional.empty();
             Durable.flushTrees(List.of(replica.root()));
             homes.shareWithMembers(user, returned);
-            return Optional.of(HomesDirectory.moveInto(home, returned, folder));
+            // A group folder that has just arrived may have been moved to its final path during the transfer.
+            return Optional.of(HomesDirectory.moveInto(existingHome(user), returned, folder));
         } finally {
             replica.delete(returned);
         }
