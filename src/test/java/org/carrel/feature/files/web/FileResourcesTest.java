@@ -115,7 +115,8 @@ class FileResourcesTest {
         Files.writeString(inner, "now a file");
         Answer.Whole answer = (Answer.Whole) send(request("POST", "/restore?path=project&version=" + version));
         assertThat(answer.status()).isEqualTo(200);
-        assertThat(RestApiFixture.body(answer).path("skipped").findValuesAsText("name")).containsExactly("inner", "inner/a");
+        assertThat(RestApiFixture.body(answer).path("skipped").findValuesAsText("name"))
+                .containsExactly("inner", "inner/a");
     }
 
     @Test
