@@ -83,6 +83,7 @@ public final class DiskGuards implements AlertSource, DiskWrites, AutoCloseable 
                 .anyMatch(session -> session.state().isLive());
         // The homes' directory may be created or mounted later, so the disks are chosen when they are first used.
         if (guards.isEmpty() && (hasSessions || hasWrites)) guards = createGuards(agent);
+        if (guards.isEmpty()) return Trigger.REQUEST;
         long spareBytes = Long.MAX_VALUE;
         for (DiskGuard guard : guards) spareBytes = Math.min(spareBytes, guard.check());
         long millis = Math.clamp(spareBytes / FAST_BYTES_PER_MILLISECOND, MIN_PAUSE.toMillis(), MAX_PAUSE.toMillis());
