@@ -96,9 +96,10 @@ record UidLabels(
         Optional<AccountId> former = formerHolder(user, account);
         if (former.isPresent()) {
             // Without this label, the former account's files could not be handed over.
-            directory.labels().write(name(owners.of(user).uid(), user), HomeLabel.NONE.with(former.get()));
+            int uid = owners.of(user).uid();
+            directory.labels().write(name(uid, user), HomeLabel.NONE.with(former.get()));
             uids.retire(user);
-            log.info("retired the uid of a removed account account={}", former.get());
+            log.info("retired the uid of a removed account account={} user={} uid={}", former.get(), user, uid);
         }
         label(user, account.orElseThrow());
         return true;
