@@ -156,6 +156,7 @@ final class DiskGuard implements AlertSource {
         // If the next survey would end below the reserve, waiting for it would be too late.
         boolean isUrgent = space.isLow() || freeBefore - space.freeBytes() > space.spareBytes();
         Optional<DiskSurvey.Cause> cause = earlier.flatMap(it -> survey.causeOfLossSince(it, ownBytes));
+        earlier.ifPresent(it -> ownWrites.spend(survey.growthInMyFilesSince(it), endedBefore));
         suspect = cause.map(this::accumulate);
         if (!isUrgent || cause.isEmpty() || suspect.filter(this::isToBlame).isEmpty()) return;
         report(cause.get());

@@ -41,6 +41,15 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes, Map<Integer, Long> wri
         return new DiskSurvey(freeBytes, rest, writtenBytes);
     }
 
+    Map<Owner, Long> growthInMyFilesSince(DiskSurvey earlier) {
+        Map<Owner, Long> byOwner = new HashMap<>();
+        sizes.forEach((place, bytes) -> {
+            long growth = bytes - earlier.sizes().getOrDefault(place, bytes);
+            if (growth > 0 && place.isInMyFiles()) byOwner.merge(place.owner(), growth, Long::sum);
+        });
+        return byOwner;
+    }
+
     /// Finds the owner whose growth explains more than half of the space that was lost since an earlier survey.
     /// @param ownBytes how much Carrel itself may have written for each owner in the meantime
     Optional<Cause> causeOfLossSince(DiskSurvey earlier, Map<Owner, Long> ownBytes) {

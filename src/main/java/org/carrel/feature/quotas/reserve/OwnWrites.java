@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.carrel.base.file.FreeSpace;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
@@ -19,6 +20,16 @@ final class OwnWrites implements DiskWrites, HomeAdditions {
 
     /// The size of a write that could explain any growth.
     private static final long UNKNOWN_BYTES = 1L << 50;
+
+    /// What a user has taken of the reserve.
+    /// @param freeBefore how much of the reserve was free when the user began
+    private record Share(long freeBefore, long bytes) {
+        /// Space that is free again was not kept: the upload has failed, or files were deleted or replaced.
+        Share limitedBy(FreeSpace current) {
+            long before = Math.max(freeBefore, current.freeBytes());
+            return new Share(before, Math.min(before - current.freeBytes(), bytes));
+        }
+    }
 
     private final class CountedWrite implements Write {
         private final Owner user;
@@ -46,8 +57,8 @@ final class OwnWrites implements DiskWrites, HomeAdditions {
     private final boolean isEnforced;
     private final Map<CountedWrite, Long> runningBytes = new HashMap<>();
     private final Map<Owner, Long> endedBytes = new HashMap<>();
-    /// What each user has taken since the disk last had its reserve.
-    private final Map<Owner, Long> takenBytes = new HashMap<>();
+    /// The shares since the disk last had its reserve.
+    private final Map<Owner, Share> shares = new HashMap<>();
     private Set<Owner> blamed = Set.of();
     /// The latest reading, less what has been admitted since. A survey can delay the next reading.
     private FreeSpace space = new FreeSpace(0, 0);
@@ -59,7 +70,10 @@ final class OwnWrites implements DiskWrites, HomeAdditions {
 
     synchronized void update(FreeSpace current) {
         space = current;
-        if (!current.isLow()) takenBytes.clear();
+        if (!current.isLow()) shares.clear();
+        // The reading may not include the latest content of a running write.
+        Set<Owner> writing = runningBytes.keySet().stream().map(it -> it.user).collect(Collectors.toSet());
+        shares.replaceAll((user, share) -> writing.contains(user) ? share : share.limitedBy(current));
     }
 
     /// Sets the users who get nothing of the reserve.
@@ -87,9 +101,10 @@ final class OwnWrites implements DiskWrites, HomeAdditions {
 
     private synchronized boolean take(Owner user, boolean isRefusable, long bytes) {
         if (isRefusable && space.reserveBytes() > 0 && bytes > space.spareBytes()) {
-            long taken = takenBytes.getOrDefault(user, 0L) + bytes - space.spareBytes();
+            Share share = shares.getOrDefault(user, new Share(Math.min(space.freeBytes(), space.reserveBytes()), 0));
+            long taken = share.bytes() + bytes - space.spareBytes();
             if (blamed.contains(user) || taken > space.reserveBytes() / MAX_SHARE_DIVISOR) return false;
-            takenBytes.put(user, taken);
+            shares.put(user, new Share(share.freeBefore(), taken));
         }
         space = new FreeSpace(space.freeBytes() - bytes, space.reserveBytes());
         return true;
@@ -120,6 +135,20 @@ final class OwnWrites implements DiskWrites, HomeAdditions {
         endedBytes.forEach((user, bytes) -> all.merge(user, bytes, OwnWrites::sum));
         runningBytes.forEach((write, bytes) -> all.merge(write.user, bytes, OwnWrites::sum));
         return all;
+    }
+
+    /// Lets the bytes of a running write excuse growth only once. Otherwise, a large upload would hide its user's
+    /// session in every survey.
+    /// @param growth each user's growth in a survey
+    /// @param ended the result of `takeEnded` for that survey
+    synchronized void spend(Map<Owner, Long> growth, Map<Owner, Long> ended) {
+        Map<Owner, Long> left = new HashMap<>(growth);
+        left.replaceAll((user, bytes) -> bytes - ended.getOrDefault(user, 0L));
+        runningBytes.replaceAll((write, bytes) -> {
+            long spent = Math.clamp(left.getOrDefault(write.user, 0L), 0, bytes);
+            left.merge(write.user, -spent, Long::sum);
+            return bytes - spent;
+        });
     }
 
     private static long sum(long one, long other) {

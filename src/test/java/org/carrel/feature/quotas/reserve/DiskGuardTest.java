@@ -178,6 +178,26 @@ class DiskGuardTest {
     }
 
     @Test
+    void a_large_upload_that_is_still_running_does_not_hide_what_a_session_writes() throws InterruptedException {
+        assertThat(ownWrites.startWrite(ADA.owner(), false).admit(300L << 20)).isTrue();
+        free -= 300;
+        guard.check();
+        for (int i = 0; i < 7; i++) write(ADA, 200);
+        assertThat(stopped).containsExactly(OF_ADA);
+    }
+
+    @Test
+    void only_the_uploads_that_are_kept_use_up_a_share_of_the_reserve() throws InterruptedException {
+        free = 300;
+        guard.check();
+        assertThat(admits(BEN.owner(), 120)).isTrue();
+        guard.check();
+        assertThat(admits(BEN.owner(), 120)).as("after a discarded upload").isTrue();
+        write(BEN, 120);
+        assertThat(admits(BEN.owner(), 120)).as("after a stored upload").isFalse();
+    }
+
+    @Test
     void content_that_arrives_after_an_upload_has_failed_hides_nothing() throws InterruptedException {
         DiskWrites.Write upload = ownWrites.startWrite(ADA.owner(), false);
         upload.end();
