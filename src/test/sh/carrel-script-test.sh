@@ -349,7 +349,8 @@ test_costs() {
     if "$home/carrel" test 2>"$home/output"; then return 1; fi
     grep '100 s  *200 s  JourneyTest' "$home/output"
     equal 'FAILED: DearTest' "$(grep '^FAILED' "$home/output")"
-    equal 3 "$(grep -c ' NODES ' "$home/worker-arguments")"
+    equal 1 "$(grep -c ' FILLS_MACHINE ' "$home/worker-arguments")"
+    equal 2 "$(grep -c ' NODES ' "$home/worker-arguments")"
 }
 test_word() { has_test_runner; expect 'unknown option "--quik"' "$home/carrel" test --quik; fails "$home/carrel" test --quik; }
 test_format() {
