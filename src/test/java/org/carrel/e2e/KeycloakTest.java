@@ -119,7 +119,6 @@ class KeycloakTest {
     @BeforeEach
     void newBrowser() {
         context = browser.newContext();
-        context.setDefaultTimeout(30_000);
         page = context.newPage();
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterAll;
@@ -79,7 +80,7 @@ class LinkTest {
                 int before = resumes(page);
                 boolean inBurst = round % 3 == 1;
                 if (inBurst) {
-                    clickByScript(page, "burst");
+                    Chromium.clickByScript(page, "burst");
                     ticks += BURST;
                 } else if (round % 3 == 2) {
                     page.locator("#file").setInputFiles(file);
@@ -166,13 +167,8 @@ class LinkTest {
     /// A mouse click takes several calls to the page. When R gets more CPU than the browser, each of them waits
     /// behind the outputs of a burst, and the click ends only with the burst.
     private static void count(Page page, boolean inBurst) {
-        if (inBurst) clickByScript(page, "count");
+        if (inBurst) Chromium.clickByScript(page, "count");
         else page.locator("#count").click();
-    }
-
-    /// Waits for Shiny's timer, which would otherwise send two clicks as one.
-    private static void clickByScript(Page page, String id) {
-        page.evaluate("id => new Promise(sent => { document.getElementById(id).click(); setTimeout(sent) })", id);
     }
 
     /// Throttles uploads, because on the loopback interface they would finish before they could be interrupted.

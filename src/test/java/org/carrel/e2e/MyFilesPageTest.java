@@ -43,7 +43,6 @@ class MyFilesPageTest {
     private static final String NAME = "Übung <b>1.html";
     private static final String KEPT = "Übung <b>1 (before restore).html";
     private static final String FIRST = "<p>first</p>";
-    private static final int TIMEOUT_MS = 30_000;
     private static final int LARGE_FOLDER_TIMEOUT_MS = 180_000;
 
     @TempDir
@@ -67,11 +66,9 @@ class MyFilesPageTest {
         """);
                 Playwright playwright = Chromium.playwright()) {
             carrel = started;
-            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MS);
             page = console.watch(Chromium.launchShell(playwright)
                             .newContext(new Browser.NewContextOptions().setLocale("en")))
                     .newPage();
-            page.setDefaultTimeout(TIMEOUT_MS);
             devTools = page.context().newCDPSession(page);
             page.navigate(carrel.portal());
             page.fill("input[name=user]", "admin");

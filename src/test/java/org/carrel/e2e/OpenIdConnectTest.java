@@ -75,7 +75,6 @@ class OpenIdConnectTest {
     @BeforeEach
     void newBrowser() {
         context = browser.newContext();
-        context.setDefaultTimeout(30_000);
         page = context.newPage();
     }
 

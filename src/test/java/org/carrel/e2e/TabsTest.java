@@ -8,7 +8,6 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Page.NavigateOptions;
 import com.microsoft.playwright.Page.WaitForFunctionOptions;
 import com.microsoft.playwright.Playwright;
-import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.WaitUntilState;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TabsTest {
     private static final int OF_EACH = 10;
-    private static final double TIMEOUT_MS = 30_000;
     private static final String HIDE_TAB_SCRIPT = "Object.defineProperty(document, 'hidden', { get: () => true })";
     private static final String SHOWS_ENDED_NOTICE = "document.elementFromPoint(640, 20)?.localName === 'carrel-bar'";
 
@@ -59,7 +57,6 @@ class TabsTest {
         String second = carrel.start("ada", "hello", "second").get("id").asText();
         ConsoleErrors console = new ConsoleErrors();
         try (BrowserContext context = console.watch(browser.newContext())) {
-            context.setDefaultTimeout(TIMEOUT_MS);
             // A real browser shows only one tab per window. Without this script, every tab would count as visible and
             // be more active.
             context.addInitScript(HIDE_TAB_SCRIPT);
@@ -102,10 +99,8 @@ class TabsTest {
     }
 
     private static void shows(Page page, int running) {
-        assertThat(page.locator(".mine:not([aria-busy])"))
-                .isVisible(new LocatorAssertions.IsVisibleOptions().setTimeout(TIMEOUT_MS));
-        assertThat(page.locator(".chip.ready"))
-                .hasCount(running, new LocatorAssertions.HasCountOptions().setTimeout(TIMEOUT_MS));
+        assertThat(page.locator(".mine:not([aria-busy])")).isVisible();
+        assertThat(page.locator(".chip.ready")).hasCount(running);
     }
 
     private static void signIn(Page page, String portal) {

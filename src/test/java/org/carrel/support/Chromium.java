@@ -4,6 +4,7 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Frame;
+import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import java.io.IOException;
@@ -19,8 +20,9 @@ import java.util.stream.Stream;
 public final class Chromium {
     private static final Path PROGRAM = Path.of("/usr/bin/chromium");
     private static final Path HEADLESS_SHELL = Path.of("/usr/bin/chromium-headless-shell");
-    /// The timeout for assertions, which equals Playwright's timeout for actions.
-    private static final int TIMEOUT_MS = 30_000;
+    /// The timeout for actions and assertions. Test classes run side by side, so a page can take several times as
+    /// long as on a quiet machine. A test that checks a time limit must name its own.
+    private static final int TIMEOUT_MS = 90_000;
 
     /// Features that make each window load internal pages for the address bar. These pages use twice as much CPU as
     /// everything else.
@@ -76,12 +78,14 @@ public final class Chromium {
     }
 
     private static Browser launch(Playwright playwright, Path program, String... extraFlags) {
-        return playwright
+        Browser browser = playwright
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
                         .setExecutablePath(program)
                         .setArgs(Stream.concat(FLAGS.stream(), Stream.of(extraFlags))
                                 .toList()));
+        browser.onContext(context -> context.setDefaultTimeout(TIMEOUT_MS));
+        return browser;
     }
 
     /// Launches a browser that has "Block third-party cookies" enabled and accepts any certificate.
@@ -90,7 +94,7 @@ public final class Chromium {
         Files.writeString(
                 Files.createDirectory(profile.resolve("Default")).resolve("Preferences"),
                 "{\"profile\": {\"cookie_controls_mode\": 1}}");
-        return playwright
+        BrowserContext context = playwright
                 .chromium()
                 .launchPersistentContext(
                         profile,
@@ -99,6 +103,14 @@ public final class Chromium {
                                 .setArgs(FLAGS)
                                 .setLocale("en")
                                 .setIgnoreHTTPSErrors(true));
+        context.setDefaultTimeout(TIMEOUT_MS);
+        return context;
+    }
+
+    /// Clicks at once. Playwright's own click waits for two drawn frames, which a busy page delays without limit.
+    /// This method waits only for Shiny's timer, which would otherwise send two clicks as one.
+    public static void clickByScript(Page page, String id) {
+        page.evaluate("id => new Promise(sent => { document.getElementById(id).click(); setTimeout(sent) })", id);
     }
 
     /// Returns the accessibility violations that axe-core finds.

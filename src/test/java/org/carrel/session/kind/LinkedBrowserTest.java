@@ -111,12 +111,12 @@ class LinkedBrowserTest {
             for (int round = 0; round < ROUNDS; round++) {
                 // R accepts the reconnection only after a burst has finished, so each round needs its own burst.
                 page.evaluate("(n) => Shiny.setInputValue('more_ticks', n, { priority: 'event' })", BURST_TICKS);
-                page.locator("#count").click();
+                Chromium.clickByScript(page, "count");
                 int before = states(page, "resumed");
                 // This sleep only randomizes the time of the disconnect.
                 TimeUnit.MILLISECONDS.sleep(random.nextInt(300));
                 proxy.disconnect();
-                page.locator("#count").click();
+                Chromium.clickByScript(page, "count");
                 clicks += 2;
                 proxy.restore();
                 awaitResume(page, before);
