@@ -28,6 +28,9 @@ public interface ContainerHost extends UserHomes {
 
     Path sockets(SessionId id);
 
+    /// Returns whether sessions should see their own temporary directory at `/tmp`.
+    boolean hasPrivateTmp();
+
     /// Returns the path of the session's log, which is initially empty and is written by Carrel.
     Path log(SessionId id);
 

@@ -232,7 +232,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         Map<String, String> labels = new HashMap<>(container.labels());
         labels.putAll(spec.labels()); // The app must not override the labels that identify the session's user.
         Optional<Cgroup> cap = prepareCap(spec);
-        return new ContainerSpec(
+        ContainerSpec result = new ContainerSpec(
                 spec.id(),
                 instanceDirectory(),
                 container.image(),
@@ -252,6 +252,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                 container.skipsHealthCheck(),
                 cap.map(Cgroup::engineName).orElse(""),
                 cap.map(it -> MemoryRules.of(spec.limits(), it.isV1())).orElse(MemoryRules.DEFAULT));
+        return host.hasPrivateTmp() ? ContainerTmp.mount(result, image, temporary) : result;
     }
 
     private Optional<Cgroup> prepareCap(LaunchSpec spec) throws IOException {

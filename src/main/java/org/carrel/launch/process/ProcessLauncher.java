@@ -476,6 +476,11 @@ public final class ProcessLauncher
     }
 
     @Override
+    public boolean hasPrivateTmp() {
+        return directories.hasPrivateTmp();
+    }
+
+    @Override
     public CgroupWriter cgroupWriter() {
         return processControl.cgroupWriter();
     }

@@ -3,9 +3,9 @@ package org.carrel.launch.root;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.launch.SharedTmp;
 import org.carrel.launch.ShellScript;
 import org.carrel.launch.protocol.ProcessSpec;
 import org.carrel.launch.root.SystemAccounts.Account;
@@ -25,8 +25,6 @@ record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account, b
             in_memory() { [ "$(stat --file-system --format=%T "$1")" = tmpfs ]; }
             { in_memory /tmp && [ -k /var/tmp ] && ! in_memory /var/tmp && mount --bind /var/tmp /tmp; } 2>/dev/null
             """;
-
-    private static final Pattern TMP_PATH = Pattern.compile("(^|[\\s=:'\"])/tmp(?![\\w.-])");
 
     boolean isNeeded() {
         return getsOwnSharedMemory() || !tmpScript().isEmpty();
@@ -63,7 +61,7 @@ record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account, b
         return Uids.isInCarrelRange(account.uid())
                 && !hasDirectoryIn("/tmp")
                 && Stream.concat(job.argv().stream(), job.environment().values().stream())
-                        .noneMatch(TMP_PATH.asPredicate());
+                        .noneMatch(SharedTmp::namesPathInTmp);
     }
 
     private boolean hasDirectoryIn(String mountPoint) {
