@@ -52,6 +52,7 @@ public final class LocalHomes implements Homes, HomeGuard {
     private final Queue<Owner> writers = new ConcurrentLinkedQueue<>();
 
     private volatile Consumer<Owner> useListener = _ -> {};
+    private volatile Consumer<Owner> writeListener = _ -> {};
     private volatile Function<SessionKey, Set<Owner>> homesAtStart = _ -> Set.of();
     private volatile Optional<AttachedHomes> attached = Optional.empty();
     private final FormerHomes formerHomes = new FormerHomes();
@@ -141,6 +142,7 @@ public final class LocalHomes implements Homes, HomeGuard {
             if (!isChange) return () -> {};
             claimIfAbsent(user);
             writers.add(user);
+            writeListener.accept(user);
             return () -> {
                 recordUse(user);
                 writers.remove(user);
@@ -173,6 +175,16 @@ public final class LocalHomes implements Homes, HomeGuard {
         started.forEach(listener);
     }
 
+    /// Sets the listener that is called before a new session or another writer can change a home.
+    void beforeWrite(Consumer<Owner> listener) {
+        writeListener = listener;
+    }
+
+    /// Returns whether a writer has started that `takeStarted` has not reported yet.
+    boolean hasNewWriter(Owner user) {
+        return writers.contains(user) || started.contains(user);
+    }
+
     private void recordUse(Owner user) {
         started.add(user);
         useListener.accept(user);
@@ -180,6 +192,7 @@ public final class LocalHomes implements Homes, HomeGuard {
 
     private void recordStart(Owner user) {
         recordUse(user);
+        writeListener.accept(user);
         if (registry.of(user).isPresent()) return;
         try {
             claimIfAbsent(user);

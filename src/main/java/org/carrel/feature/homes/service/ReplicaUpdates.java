@@ -167,6 +167,17 @@ final class ReplicaUpdates implements AutoCloseable {
         return unflushed.inDoubt(user).isPresent();
     }
 
+    /// Records a home as unflushed before a writer changes it, because a power cut can come before the next
+    /// round. A failure is only logged, and that round tries again.
+    void recordWriter(Owner user) {
+        if (!user.hasPersistentHome() || !homes.registry().isHere(user) || unflushed.has(user)) return;
+        try {
+            copies.find(user, Kind.HOME).label().lineage().ifPresent(it -> unflushed.recordIfAbsent(user, it));
+        } catch (IOException failed) {
+            log.warn("could not record an unflushed home user={} cause={}", user, failed.toString());
+        }
+    }
+
     /// A home that has been used since the boot has new work, so it stays the home.
     private boolean mayYieldToReplica(Owner user, Mark mark) {
         return !mark.latest().equals(mark.flushed()) && !changed.contains(user) && !homes.isPinned(user);
@@ -270,8 +281,7 @@ final class ReplicaUpdates implements AutoCloseable {
             sender.send(advanced.get(), nodes.at(to).api(ReplicaService.class));
             // rsync reads from the page cache, so only a flush after the transfer covers everything that was sent.
             sender.files().flush(user);
-            if (!working.contains(user)) unflushed.remove(user);
-            else advanced.get().label().lineage().ifPresent(sent -> unflushed.recordFlush(user, sent));
+            advanced.get().label().lineage().ifPresent(sent -> unflushed.recordFlush(user, sent, this::mayChange));
             failures.remove(user);
         } catch (IOException | RuntimeException failed) {
             changed.add(user);
@@ -284,6 +294,11 @@ final class ReplicaUpdates implements AutoCloseable {
         } finally {
             justSent.add(user);
         }
+    }
+
+    /// A session that started during the transfer may not have been seen by a round yet.
+    private boolean mayChange(Owner user) {
+        return homes.hasNewWriter(user) || changed.contains(user) || working.contains(user);
     }
 
     /// Increments the generation number in the home directory's label. If a full disk prevents that, returns the

@@ -112,6 +112,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
                 limits.interval().multipliedBy(FORMER_HOME_INTERVALS).plus(REBOOT_TIME);
         this.rounds = Loop.every("replicas", interval(limits), this::runRound).onPlatformThread();
         homes.gate().checkWith(new Checker());
+        homes.beforeWrite(updates::recordWriter);
     }
 
     public static Duration interval(ReplicaLimits limits) {

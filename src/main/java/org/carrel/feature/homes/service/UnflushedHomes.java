@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
 
 /// Records which homes may have changes that are only in memory, with one file for each. A file from an earlier
 /// boot means that the machine may have lost those changes, so the home is in doubt (ADR 134).
-///
-/// Only one thread at a time may change the record of a given home.
 public final class UnflushedHomes {
     private static final Logger log = LoggerFactory.getLogger(UnflushedHomes.class);
 
     private final Path directory;
     private final String boot;
     private final Map<Owner, Mark> marks = new ConcurrentHashMap<>();
+    /// A session can start during a transfer. Each home has its own lock, so that other starts do not wait.
+    private final Map<Owner, Object> locks = new ConcurrentHashMap<>();
 
     /// @param flushed the last generation that was both replicated and flushed
     /// @param latest the last generation that a transfer may have sent
@@ -69,24 +69,52 @@ public final class UnflushedHomes {
         return Optional.ofNullable(marks.get(user)).filter(mark -> !mark.boot().equals(boot));
     }
 
+    boolean has(Owner user) {
+        synchronized (lockOf(user)) {
+            return marks.containsKey(user);
+        }
+    }
+
     /// Call this method before the home's label gets the generation `next`.
     void recordAdvance(Owner user, Lineage current, Lineage next) throws IOException {
-        Lineage flushed = Optional.ofNullable(marks.get(user))
-                .filter(mark -> mark.describes(current))
-                .map(Mark::flushed)
-                .orElse(current);
-        write(user, new Mark(boot, flushed, next));
+        synchronized (lockOf(user)) {
+            Lineage flushed = Optional.ofNullable(marks.get(user))
+                    .filter(mark -> mark.describes(current))
+                    .map(Mark::flushed)
+                    .orElse(current);
+            write(user, new Mark(boot, flushed, next));
+        }
     }
 
     /// Records that a session can change the home. A failure is only logged, because a home on a full
     /// disk must still be replicated.
     void recordUse(Owner user, Lineage current) {
-        Mark known = marks.get(user);
-        if (known == null || !known.describes(current)) recordFlush(user, current);
+        synchronized (lockOf(user)) {
+            Mark known = marks.get(user);
+            if (known == null || !known.describes(current)) writeUse(user, current);
+        }
     }
 
-    /// Records that a home has been replicated and flushed, and is still in use.
-    void recordFlush(Owner user, Lineage flushed) {
+    /// Works like `recordUse`, but keeps any existing record, because a transfer may have outdated `current`.
+    void recordIfAbsent(Owner user, Lineage current) {
+        synchronized (lockOf(user)) {
+            if (!marks.containsKey(user)) writeUse(user, current);
+        }
+    }
+
+    /// Records that a home has been replicated and flushed. Its record stays only if it is still in use.
+    void recordFlush(Owner user, Lineage flushed, Predicate<Owner> isInUse) {
+        synchronized (lockOf(user)) {
+            if (isInUse.test(user)) writeUse(user, flushed);
+            else remove(user);
+        }
+    }
+
+    private Object lockOf(Owner user) {
+        return locks.computeIfAbsent(user, _ -> new Object());
+    }
+
+    private void writeUse(Owner user, Lineage flushed) {
         try {
             write(user, new Mark(boot, flushed, flushed));
         } catch (IOException failed) {
@@ -114,12 +142,14 @@ public final class UnflushedHomes {
 
     /// A failure is only logged. The remaining file causes at most a needless comparison.
     void remove(Owner user) {
-        if (marks.remove(user) == null) return;
-        try {
-            Files.deleteIfExists(directory.resolve(user.value()));
-            AtomicFile.sync(directory);
-        } catch (IOException failed) {
-            log.warn("could not remove the record of an unflushed home user={} cause={}", user, failed.toString());
+        synchronized (lockOf(user)) {
+            if (marks.remove(user) == null) return;
+            try {
+                Files.deleteIfExists(directory.resolve(user.value()));
+                AtomicFile.sync(directory);
+            } catch (IOException failed) {
+                log.warn("could not remove the record of an unflushed home user={} cause={}", user, failed.toString());
+            }
         }
     }
 

@@ -96,6 +96,8 @@ final class HomeClusterFixture implements AutoCloseable {
         volatile boolean isDiskFull;
         /// If true, a transfer stops just before the home is flushed.
         volatile boolean skipsFlush;
+        /// Runs at the end of a transfer.
+        volatile Runnable beforeFlush = () -> {};
         DiskReserve.Usage freeSpace = () -> 50;
         private Map<SessionId, Session> sessions = Map.of();
 
@@ -154,6 +156,7 @@ final class HomeClusterFixture implements AutoCloseable {
         private <T> T failing(Class<T> type, T target, String methodName, BooleanSupplier isFailing) {
             return type.cast(Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
+                        if (method.getName().equals("flush")) beforeFlush.run();
                         if (isFailing.getAsBoolean() && method.getName().equals(methodName))
                             throw new IOException("No space left on device");
                         try {

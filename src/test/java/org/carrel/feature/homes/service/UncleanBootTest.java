@@ -108,6 +108,33 @@ class UncleanBootTest {
     }
 
     @Test
+    void a_power_cut_before_the_first_round_of_a_session_keeps_both_versions() throws Exception {
+        n1.writeInSession("thesis", "changed");
+        cutPowerAndEmpty("thesis");
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=dear", "thesis=");
+    }
+
+    @Test
+    void a_power_cut_during_a_change_outside_a_session_keeps_both_versions() throws Exception {
+        try (var _ = n1.homes.use(ADA, true)) {
+            cutPowerAndEmpty("thesis");
+        }
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=dear", "thesis=");
+    }
+
+    @Test
+    void a_session_that_starts_during_a_transfer_keeps_its_home_in_doubt() throws Exception {
+        n1.writeInSession("result", "42");
+        n1.beforeFlush = () -> n1.homes.recordStart(HomeClusterFixture.NOTEBOOK);
+        lab.replicate(n1);
+        cutPowerAndEmpty("thesis");
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=dear", "result=42", "thesis=");
+    }
+
+    @Test
     void a_former_home_does_not_displace_its_replica_after_a_power_cut() throws Exception {
         Machine holder = lab.replicaNode();
         n1.startSession();
