@@ -54,6 +54,7 @@ import org.carrel.feature.homes.service.LocalHomeService;
 import org.carrel.feature.homes.service.LocalHomes;
 import org.carrel.feature.homes.service.LocalReplicaService;
 import org.carrel.feature.homes.service.LocalSnapshots;
+import org.carrel.feature.homes.service.MachineShutdown;
 import org.carrel.feature.homes.service.OtherNodesHomeProblems;
 import org.carrel.feature.homes.service.ReplicaCalls;
 import org.carrel.feature.homes.service.ReplicaService;
@@ -215,8 +216,8 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         DiskReserve reserve = reserve(node, limits);
         LocalReplicaService replicas = closer.add(new LocalReplicaService(
                 homes, id, copies, files, directory, limits, reserve, cluster.views, node.time, additions(node)));
-        UnflushedHomes unflushed =
-                new UnflushedHomes(directory.resolve("unflushed"), node.apps.processLauncher.bootStamp());
+        UnflushedHomes unflushed = new UnflushedHomes(
+                directory.resolve("unflushed"), node.apps.processLauncher.bootStamp(), MachineShutdown::isUnderWay);
         Replicator replicator = closer.add(new Replicator(
                 homes, replicas, copies, files, unflushed, id, limits, cluster.views, cluster.nodes, node.time));
         HomeReconciler caretaker =

@@ -360,6 +360,6 @@ final class ReplicaUpdates implements AutoCloseable {
     @Override
     public void close() {
         queue.close();
-        unflushed.removeUses();
+        unflushed.removeUsesAtShutdown();
     }
 }

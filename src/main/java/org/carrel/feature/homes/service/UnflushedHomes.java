@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.home.Lineage;
@@ -23,6 +24,7 @@ public final class UnflushedHomes {
 
     private final Path directory;
     private final String boot;
+    private final BooleanSupplier isShuttingDown;
     private final Map<Owner, Mark> marks = new ConcurrentHashMap<>();
     /// A session can start during a transfer. Each home has its own lock, so that other starts do not wait.
     private final Map<Owner, Object> locks = new ConcurrentHashMap<>();
@@ -37,9 +39,11 @@ public final class UnflushedHomes {
     }
 
     /// @param boot a line of text that changes whenever the machine starts
-    public UnflushedHomes(Path directory, String boot) {
+    /// @param isShuttingDown whether the whole machine is shutting down
+    public UnflushedHomes(Path directory, String boot, BooleanSupplier isShuttingDown) {
         this.directory = directory;
         this.boot = boot;
+        this.isShuttingDown = isShuttingDown;
         if (Files.notExists(directory)) return;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[!.]*")) {
             for (Path file : files) read(file);
@@ -123,9 +127,10 @@ public final class UnflushedHomes {
         }
     }
 
-    /// Removes the records that only say that a home is in use. After a regular reboot, they would
-    /// give each user a folder of outdated files.
-    void removeUses() {
+    /// Removes the records that only say that a home is in use, if the machine shuts down. After a regular
+    /// reboot, they would give each user a folder of outdated files. Otherwise a power cut can still follow.
+    void removeUsesAtShutdown() {
+        if (marks.isEmpty() || !isShuttingDown.getAsBoolean()) return;
         marks.forEach((user, mark) -> {
             if (mark.boot().equals(boot) && mark.flushed().equals(mark.latest())) remove(user);
         });

@@ -100,6 +100,7 @@ final class HomeClusterFixture implements AutoCloseable {
         volatile Runnable beforeFlush = () -> {};
         DiskReserve.Usage freeSpace = () -> 50;
         private Map<SessionId, Session> sessions = Map.of();
+        private boolean isShuttingDown;
 
         private Machine(NodeName name, Path disk, MemoryDisk storeDisk) throws IOException {
             this.name = name;
@@ -130,7 +131,8 @@ final class HomeClusterFixture implements AutoCloseable {
                     replicas,
                     failing(StoredCopies.class, launcher.copies(), "relabel", () -> isDiskFull),
                     failing(ReplicaFiles.class, files, "flush", () -> skipsFlush),
-                    new UnflushedHomes(disk.resolve("home/unflushed"), "boot" + boots.getOrDefault(name, 0)),
+                    new UnflushedHomes(
+                            disk.resolve("home/unflushed"), "boot" + boots.getOrDefault(name, 0), () -> isShuttingDown),
                     id,
                     LIMITS,
                     board,
@@ -293,6 +295,12 @@ final class HomeClusterFixture implements AutoCloseable {
         Machine restart() throws Exception {
             close();
             return new Machine(name, disk, storeDisk);
+        }
+
+        Machine reboot() throws Exception {
+            isShuttingDown = true;
+            boots.merge(name, 1, Integer::sum);
+            return restart();
         }
 
         /// Starts the machine again, without the cleanup of a regular shutdown. No file is damaged.

@@ -151,11 +151,22 @@ class UncleanBootTest {
     }
 
     @Test
+    void a_power_cut_while_carrel_is_stopped_keeps_both_versions() throws Exception {
+        n1.startSession();
+        lab.replicate(n1);
+        // The restarted node runs no round, so it has only the records that the stop left.
+        n1 = n1.restart();
+        cutPowerAndEmpty("thesis");
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("from n1/thesis=dear", "thesis=");
+    }
+
+    @Test
     void a_regular_reboot_casts_no_doubt_on_a_home_in_use() throws Exception {
         n1.startSession();
         lab.replicate(n1);
         n1.writeInSession("thesis", "changed");
-        n1 = n1.restart().cutPower();
+        n1 = n1.reboot();
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("thesis=changed");
     }
