@@ -3,7 +3,9 @@ package org.carrel.cluster.store;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,10 +15,12 @@ import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.SeenChanges;
+import org.jspecify.annotations.Nullable;
 
 /// Reports the changes that lost against a concurrent change. A merge is seen only once, and possibly by one gateway
 /// only, so conflicts are themselves replicated records. They contain no values, which may be secret.
@@ -59,9 +63,29 @@ public final class Conflicts implements AlertSource {
     record Conflict(String type, String key, String field, long winner, Instant expires) {}
 
     /// What a gateway had seen of a record that it deleted. A deleted record may drop its fields.
-    record Deletion(SeenChanges seen, Instant expires) {
+    /// @param dependents what it had seen of each [Dependent] record, by type and key. Null if the deletion of
+    ///     another record with the same ID has already noted that
+    record Deletion(SeenChanges seen, Instant expires, @Nullable Map<String, SeenChanges> dependents) {
         Deletion merged(Deletion other) {
-            return new Deletion(seen.merged(other.seen), expires.isAfter(other.expires) ? expires : other.expires);
+            return new Deletion(
+                    seen.merged(other.seen),
+                    expires.isAfter(other.expires) ? expires : other.expires,
+                    union(dependents, other.dependents));
+        }
+
+        private static @Nullable Map<String, SeenChanges> union(
+                @Nullable Map<String, SeenChanges> one, @Nullable Map<String, SeenChanges> other) {
+            if (one == null) return other;
+            if (other == null) return one;
+            Map<String, SeenChanges> both = new HashMap<>(one);
+            other.forEach((key, changes) -> both.merge(key, changes, SeenChanges::merged));
+            return both;
+        }
+    }
+
+    private record StoredDependent(String type, String key, Dependent value) {
+        String typeAndKey() {
+            return type + " " + key;
         }
     }
 
@@ -77,6 +101,7 @@ public final class Conflicts implements AlertSource {
 
     public static Conflicts watch(ReplicatedStore store) throws IOException {
         Conflicts conflicts = new Conflicts(store);
+        conflicts.deletions.subscribe(conflicts::compareDependents);
         store.reportTo(conflicts);
         return conflicts;
     }
@@ -88,8 +113,59 @@ public final class Conflicts implements AlertSource {
 
     /// Call this before the deletion is published, so that other gateways receive this record first.
     void recordDeletion(String type, String key, Edited before) {
-        Deletion deletion = new Deletion(SeenChanges.of(before), store.now().plus(DELETION_RETENTION));
+        // A user or an assignment has two records. When the second is deleted, the dependents may be gone.
+        boolean isNoted = store.maps()
+                .map(map -> map.type().name())
+                .anyMatch(other -> !other.equals(type) && deletions.get(other + " " + key).isPresent());
+        Map<String, SeenChanges> dependents = isNoted
+                ? null
+                : dependentsOf(key)
+                        .collect(Collectors.toMap(
+                                StoredDependent::typeAndKey, it -> SeenChanges.of(it.value()), SeenChanges::merged));
+        Deletion deletion = new Deletion(SeenChanges.of(before), store.now().plus(DELETION_RETENTION), dependents);
         deletions.merge(Map.of(type + " " + key, deletion));
+    }
+
+    /// Reports this gateway's changes to the dependents of a deleted record. It must happen as the note arrives,
+    /// because the dependents may be erased as soon as the deletion itself arrives.
+    private void compareDependents(String typeAndId, Deletion deletion) {
+        Map<String, SeenChanges> seen = deletion.dependents();
+        int space = typeAndId.indexOf(' ');
+        if (seen == null || space < 0) return;
+        String type = typeAndId.substring(0, space);
+        String id = typeAndId.substring(space + 1);
+        for (StoredDependent dependent : dependentsOf(id).toList()) {
+            // A dependent that was deleted itself is compared with its own deletion.
+            if (deletions.get(dependent.typeAndKey()).isPresent()) continue;
+            SeenChanges known = seen.getOrDefault(dependent.typeAndKey(), SeenChanges.NONE);
+            for (String field : known.unseenIn(dependent.value()))
+                report(type, id, field + qualifier(dependent.key(), id), REMOVAL);
+        }
+    }
+
+    /// Distinguishes the dependents of one record, such as the extensions of an assignment.
+    private String qualifier(String key, String id) {
+        return Stream.of(key.split("/", -1))
+                .filter(part -> !part.equals(id))
+                .map(part -> " for " + nameOfId(part))
+                .collect(Collectors.joining());
+    }
+
+    private Stream<StoredDependent> dependentsOf(String id) {
+        return store.maps()
+                .filter(map -> Dependent.class.isAssignableFrom(map.type().json()))
+                .flatMap(map -> dependentsIn(map, id).stream());
+    }
+
+    private <V> List<StoredDependent> dependentsIn(ReplicatedMap<V> map, String id) {
+        List<StoredDependent> found = new ArrayList<>();
+        map.all().forEach((key, value) -> {
+            if (value instanceof Dependent dependent
+                    && dependent.dependsOn(id, key)
+                    && store.now().isBefore(map.type().keepUntil().apply(value)))
+                found.add(new StoredDependent(map.type().name(), key, dependent));
+        });
+        return found;
     }
 
     /// Records each change in `input` that the merge with `other` has discarded.

@@ -8,6 +8,8 @@ import java.util.Map;
 /// The changes that one copy of a record contained, without their values. The keys are the field names of
 /// [Edited]. The component names are a storage format.
 public record SeenChanges(Map<String, Ancestry> fields, Map<String, Right> rights) {
+    public static final SeenChanges NONE = new SeenChanges(Map.of(), Map.of());
+
     public SeenChanges {
         fields = Map.copyOf(fields);
         rights = Map.copyOf(rights);

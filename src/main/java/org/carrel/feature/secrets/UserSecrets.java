@@ -14,7 +14,7 @@ import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.app.Variables;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
@@ -22,7 +22,7 @@ import org.carrel.domain.replication.Rights;
 
 /// The replicated secrets of one account. Every node has them, because any node may start the user's next session.
 /// @param approvedApps the editors with [SecretDelivery#IF_APPROVED] that the user trusts
-public record UserSecrets(Variables variables, Rights approvedApps) implements Edited {
+public record UserSecrets(Variables variables, Rights approvedApps) implements Dependent {
     static final UserSecrets NONE = new UserSecrets(Variables.NONE, Rights.NONE);
 
     /// The records are keyed by account ID.

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.carrel.compatibility.RecordTypes;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Edited;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +81,16 @@ class UnreportedConflictsTest {
             "Any owner's approval is enough, and an approval of another revision counts as missing",
             "OptionValues.approvals");
 
+    private static final Map<String, String> INDEPENDENT_BY_REASON = Map.of(
+            "The record belongs to no user, item, course or assignment",
+            "Announcement EnvironmentRecord FolderContent PoolOverride",
+            "The record has a deletion marker of its own",
+            "AppRecord CourseRecord RegisteredUser UserProfiles$Stored",
+            "A hand-over follows the removal of its account",
+            "UserRegistry$HandOver",
+            "The item's own record reports a deployment that loses to a deletion",
+            "LiveDeployments$Stored");
+
     @Test
     void every_record_type_reports_discarded_changes_or_has_a_reason() throws Exception {
         List<String> unreported = RecordTypes.declared().entrySet().stream()
@@ -91,6 +102,18 @@ class UnreportedConflictsTest {
         assertThat(unreported)
                 .as("implement Edited, or add the type to TYPES_BY_REASON")
                 .containsExactlyInAnyOrderElementsOf(exempt);
+    }
+
+    @Test
+    void every_reporting_type_says_which_deletions_discard_it() throws Exception {
+        List<String> independent = RecordTypes.declared().values().stream()
+                .filter(type -> Edited.class.isAssignableFrom(type) && !Dependent.class.isAssignableFrom(type))
+                .map(type -> type.getName().substring(type.getPackageName().length() + 1))
+                .toList();
+
+        assertThat(independent)
+                .as("implement Dependent, or add the class to INDEPENDENT_BY_REASON")
+                .isSubsetOf(names(INDEPENDENT_BY_REASON.values().stream()));
     }
 
     @Test

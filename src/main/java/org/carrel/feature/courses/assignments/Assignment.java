@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.HomePath;
@@ -25,7 +25,7 @@ public record Assignment(
         Latest<String> gateway,
         Map<String, Latest<WorkCollection>> collections,
         boolean deleted)
-        implements Edited {
+        implements Dependent {
     static final int MAX_COLLECTIONS = 20;
     /// Students whose extensions end at the same time share one collection.
     static final int MAX_COLLECTIONS_WITH_EXTENSIONS = 100;
@@ -181,6 +181,11 @@ public record Assignment(
     @Override
     public Optional<String> displayName() {
         return Optional.of(definition.name);
+    }
+
+    @Override
+    public boolean dependsOn(String id, String key) {
+        return course().equals(id);
     }
 
     @Override

@@ -3,7 +3,7 @@ package org.carrel.feature.courses.assignments;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record ScheduledAssignment(
         Assignment assignment,
         Latest<Instant> start,
-        @Nullable Instant usedStart) implements Edited {
+        @Nullable Instant usedStart) implements Dependent {
     ScheduledAssignment with(Assignment next) {
         return new ScheduledAssignment(next, start, usedStart);
     }
@@ -49,6 +49,11 @@ public record ScheduledAssignment(
     @Override
     public Optional<String> displayName() {
         return assignment.displayName();
+    }
+
+    @Override
+    public boolean dependsOn(String id, String key) {
+        return assignment.dependsOn(id, key);
     }
 
     @Override

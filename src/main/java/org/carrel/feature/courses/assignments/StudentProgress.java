@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public record StudentProgress(
         Map<String, Latest<WorkChanges>> changes,
         Map<String, HomeVersion> received,
         Latest<String> problem)
-        implements Edited {
+        implements Dependent {
     public StudentProgress {
         changes = Map.copyOf(changes);
         received = Map.copyOf(received);

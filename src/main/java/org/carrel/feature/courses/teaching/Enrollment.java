@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.domain.access.CourseRole;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
@@ -27,7 +27,7 @@ public record Enrollment(
         boolean created,
         Latest<String> listedName,
         Latest<String> confirmation)
-        implements Edited {
+        implements Dependent {
     private static final Latest<String> NO_TEXT = Latest.initial("");
 
     static Enrollment none(String course, AccountId account) {

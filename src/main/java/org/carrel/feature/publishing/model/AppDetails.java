@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.Digest;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 
 /// The picture and the memory limit that the owners of an app chose. The component names are a storage format.
 /// @param memoryLimit in bytes, or 0 for the default
-public record AppDetails(Latest<Optional<Picture>> picture, Latest<Long> memoryLimit) implements Edited {
+public record AppDetails(Latest<Optional<Picture>> picture, Latest<Long> memoryLimit) implements Dependent {
     public static final AppDetails NONE = new AppDetails(Latest.initial(Optional.empty()), Latest.initial(0L));
 
     /// An image in the archive store.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
@@ -20,7 +20,7 @@ public record OptionValues(
         Map<String, Latest<Integer>> numbers,
         Map<String, Rights> lists,
         Map<String, Latest<Approval>> approvals)
-        implements Edited {
+        implements Dependent {
     public static final OptionValues NONE = new OptionValues(Map.of(), Map.of(), Map.of(), Map.of());
     private static final Latest<Integer> DEFAULT_NUMBER = Latest.initial(0);
 

@@ -2,7 +2,7 @@ package org.carrel.feature.publishing.scaling;
 
 import java.util.Map;
 import org.carrel.cluster.store.RecordType;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.service.PerAppRecords;
@@ -18,7 +18,7 @@ public record ProcessRanges(PerAppRecords<Stored> records, int limit) {
             RecordType.of("published-processes", Stored.class, Stored::merged, MAX_RECORDS);
 
     /// Both numbers are one value, so that a merge cannot put the minimum above the maximum.
-    public record Stored(Latest<ProcessRange> range) implements Edited {
+    public record Stored(Latest<ProcessRange> range) implements Dependent {
         static final Stored DEFAULT = new Stored(Latest.initial(ProcessRange.DEFAULT));
 
         Stored merged(Stored other) {

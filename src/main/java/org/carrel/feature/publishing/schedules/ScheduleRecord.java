@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunHistory;
 import org.carrel.feature.publishing.runs.RunParameters;
 
 /// An app's schedule in the replicated store, under the app's GUID.
-record ScheduleRecord(Latest<Setting> setting) implements Edited {
+record ScheduleRecord(Latest<Setting> setting) implements Dependent {
     private static final int MAX_RECORDS = 5000;
 
     /// A time that is further in the future was written by a wrong clock, and must not postpone runs.

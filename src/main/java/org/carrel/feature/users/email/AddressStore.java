@@ -11,7 +11,7 @@ import org.carrel.auth.registry.UserRegistry;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
-import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
 
@@ -35,7 +35,7 @@ public final class AddressStore {
 
     /// @param address the confirmed address, or an empty string
     /// @param requestedAt when the user last requested a confirmation email
-    record Chosen(Latest<String> address, Latest<Instant> requestedAt) implements Edited {
+    record Chosen(Latest<String> address, Latest<Instant> requestedAt) implements Dependent {
         static final Chosen NONE = new Chosen(Latest.initial(""), Latest.initial(Instant.EPOCH));
 
         Chosen merged(Chosen other) {

@@ -177,6 +177,35 @@ class PinRetentionTest {
     }
 
     @Test
+    void an_option_that_loses_to_the_deletion_of_its_item_is_reported() throws Exception {
+        lab.replicate();
+        lab.node(2).isPartitioned = true;
+        keep(4);
+        lab.node(2).publishing.delete(ADA, pin);
+        lab.node(2).isPartitioned = false;
+        lab.replicate();
+        lab.replicate();
+
+        assertThat(lab.node(2).conflicts.activeAlerts())
+                .singleElement()
+                .asString()
+                .contains("` of model");
+    }
+
+    @Test
+    void an_option_that_the_deleting_gateway_had_seen_is_not_reported() throws Exception {
+        keep(4);
+        lab.replicate();
+        lab.node(2).isPartitioned = true;
+        lab.node(2).publishing.delete(ADA, pin);
+        lab.node(2).isPartitioned = false;
+        lab.replicate();
+        lab.replicate();
+
+        assertThat(lab.node(2).conflicts.activeAlerts()).isEmpty();
+    }
+
+    @Test
     void a_deployment_that_loses_to_a_deletion_is_reported() throws Exception {
         write(1);
         lab.node(2).isPartitioned = true;
