@@ -48,11 +48,12 @@ function card(assignment) {
 
 /** @param {Info} assignment */
 function staffView(assignment) {
-  const { id, folder, start, handedOut, waiting, leftOut, returned, collections } = assignment;
+  const { id, folder, start, postponedTo, handedOut, waiting, leftOut, returned, collections } = assignment;
   const table = tables.get(id);
   const pending = waiting.map((/** @type {Info} */ it) => studentItem(it, h("span", { lang: "en" }, it.problem)));
   return [
     h("p", {}, start ? t("work.scheduled", { time: at(start) }) : t("work.handed-out", { count: handedOut, total: handedOut + waiting.length, folder })),
+    postponedTo && h("p", { key: "early", role: "status" }, h("strong", {}, t("work.started-early", { time: at(postponedTo) }))),
     h("div", { key: "notes" }, leftOutNote(leftOut), corrections(assignment), returned > 0 && h("p", {}, n("work.returned", returned)), !start && disclosure(t("work.waiting", { count: waiting.length }), pending)),
     staffActions(assignment),
     table && keep(table.element),

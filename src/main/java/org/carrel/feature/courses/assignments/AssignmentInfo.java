@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param corrections the corrections of the handout, oldest first
 /// @param feedback the feedback that a student has received, oldest first
 /// @param returned the number of students who have received feedback
+/// @param postponedTo for the staff, the new start, if a gateway that had not received it handed out earlier
 /// @param deleted whether the assignment was deleted. Students still see what was collected from them
 /// @param handedOut the number of students who have received the handout
 /// @param waiting the students who have not received the handout yet
@@ -38,7 +39,8 @@ public record AssignmentInfo(
         List<String> leftOut,
         List<CorrectionInfo> corrections,
         List<FeedbackInfo> feedback,
-        int returned) {
+        int returned,
+        @Nullable Instant postponedTo) {
     /// @param names the first files that were corrected
     public record CorrectionInfo(String id, Instant time, List<String> names) {}
 

@@ -88,7 +88,8 @@ record AssignmentMapper(
                 (int) (forStaff ? store.allProgress(assignment) : Stream.of(own))
                         .filter(it ->
                                 !Collections.disjoint(feedbackIds, it.received().keySet()))
-                        .count());
+                        .count(),
+                forStaff ? store.missedPostponement(assignment).orElse(null) : null);
     }
 
     /// Nothing checks a moved home again after the assignment has been deleted.

@@ -228,6 +228,7 @@ class StudentWorkTest extends AssignmentSteps {
         var second = course.new TestGateway("n2", new MemoryDisk());
         Stores.exchange(course.first.replicated, second.replicated);
         post(path + "/start", Map.of("start", inHours(3)));
+        assertThat(seenBy("lea").has("postponedTo")).isFalse();
         course.unreachable.add("n1");
         course.clock.advance(HOUR);
         second.runDueJobs();
@@ -242,10 +243,13 @@ class StudentWorkTest extends AssignmentSteps {
         assertThat(new AssignmentAlerts(course.first.storage, course.clock).activeAlerts())
                 .extracting(Alert::key)
                 .containsExactly("courses.handout-conflict");
+        assertThat(seenBy("lea").get("postponedTo")).isNotNull().isEqualTo(seenBy("lea").get("start"));
 
         advance(HOUR);
         second.runDueJobs();
         assertThat(files.stored.keySet()).anyMatch(it -> it.startsWith("s2/"));
+        assertThat(seenBy("lea").has("postponedTo")).isTrue();
+        assertThat(seenBy("s1").has("postponedTo")).isFalse();
     }
 
     @Test
