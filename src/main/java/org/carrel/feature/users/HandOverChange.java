@@ -1,7 +1,7 @@
 package org.carrel.feature.users;
 
 /// One line in the preview of a hand-over.
-/// @param kind `files` or `published`
+/// @param kind `files`, `published` or `sessions`
 /// @param name the name of the item
 /// @param role what the removed user was for this item: `owner`, `co-owner` or `reader`
 /// @param transferred whether the recipient gets that role

@@ -1,6 +1,7 @@
 package org.carrel.feature.users;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,8 +47,12 @@ public record HandOverResources(
 
     private Answer preview(ApiCall apiCall) {
         UserId removed = apiCall.parseUser(apiCall.pathParameter("user"));
-        Leaver leaver = check(apiCall, removed, apiCall.parameter("to").map(apiCall::parseUser));
-        return ApiCall.items(changes(removed, leaver));
+        Optional<UserId> recipient = apiCall.parameter("to").map(apiCall::parseUser);
+        List<HandOverChange> changes = new ArrayList<>(changes(removed, check(apiCall, removed, recipient)));
+        // Sessions are stored under the user's name, so only a namesake can get them.
+        if (recipient.equals(Optional.of(removed)))
+            changes.add(new HandOverChange("sessions", "history and job logs of " + removed, "owner", true));
+        return ApiCall.items(changes);
     }
 
     private Answer handOver(ApiCall apiCall) throws IOException {

@@ -115,6 +115,10 @@ class UserCommandTest {
         assertThat(run("hand-over", "ben", "nobody-here")).isNotZero();
         assertThat(run("hand-over", "ben", "nobody-here", "--dry-run")).isNotZero();
         assertThat(run("hand-over", "ben", "ada", "--dry-run")).isZero();
+        assertThat(out.toString()).contains("home of ben").doesNotContain("job logs");
+        assertThat(run("add", "ben")).isZero();
+        assertThat(run("hand-over", "ben", "ben", "--dry-run")).isZero();
+        assertThat(out.toString()).contains("history and job logs of ben");
         assertThat(run("hand-over", "ben", "ada")).isZero();
         assertThat(run("hand-over", "ben", "ada")).isNotZero();
     }
