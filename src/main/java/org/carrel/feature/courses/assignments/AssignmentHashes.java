@@ -2,9 +2,13 @@ package org.carrel.feature.courses.assignments;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import org.carrel.base.KeyedPermits;
 import org.carrel.base.json.Json;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.user.AccountId;
@@ -21,6 +25,17 @@ final class AssignmentHashes {
     /// This is enough for about 800,000 hashes.
     private static final int MAX_FILE_BYTES = 16 << 20;
     private static final int NOT_LOADED = -1;
+    /// This limits the wait for a permit, and then the reading of one archive.
+    private static final Duration READ_TIMEOUT = Duration.ofHours(2);
+
+    private static final Duration SAVE_TIMEOUT = Duration.ofSeconds(30);
+
+    /// The caller's time is used up, but the reading continues.
+    static final class StillReading extends IOException {
+        StillReading(IOException cause) {
+            super(cause);
+        }
+    }
 
     /// Returns the hashes of the files in each student's part of an archive or of feedback, by the part's name.
     interface Reader {
@@ -38,18 +53,26 @@ final class AssignmentHashes {
     /// These are not saved, because the staff can change their copies, and those copies outlive a deletion.
     private final Map<String, Map<String, long[]>> ofStaff = new ConcurrentHashMap<>();
 
+    private final Map<String, Future<Map<String, long[]>>> reading = new ConcurrentHashMap<>();
+    private final KeyedPermits<AccountId> permits;
     private final AtomicLong hashCount = new AtomicLong();
     /// How many archives and folders of feedback the file covers.
     private volatile int savedCount = NOT_LOADED;
 
-    AssignmentHashes(CourseStorage storage, Assignment.Definition assignment) {
+    /// @param permits limits the reads in the background, by the course's storage
+    AssignmentHashes(CourseStorage storage, Assignment.Definition assignment, KeyedPermits<AccountId> permits) {
         this.storage = storage;
+        this.permits = permits;
         courseHome = storage.homes().storageOf(assignment.course());
         path = new HomePath(assignment.staffFolder()).resolve(FILE_NAME);
     }
 
     long hashCount() {
         return hashCount.get();
+    }
+
+    boolean isReading() {
+        return !reading.isEmpty();
     }
 
     /// Reads the saved hashes, unless an earlier call has.
@@ -64,17 +87,53 @@ final class AssignmentHashes {
         }
     }
 
-    /// Calls the reader only if the hashes are not cached.
+    /// Calls the reader only if the hashes are neither cached nor being read. The reader runs in the
+    /// background, because a large archive takes longer than a request may.
+    /// @throws StillReading if the reader has not finished in time
     Map<String, long[]> hashesOf(CourseFile file, Reader reader, TimeBudget budget) throws IOException {
+        // A task fills the cache before it leaves `reading`, so this order cannot miss its result.
+        Future<Map<String, long[]>> task = reading.get(file.key());
         Map<String, long[]> cached = ofStorage.get(file.key());
         if (cached == null) cached = ofStaff.get(file.key());
         if (cached != null) return cached;
-        return budget.run(() -> {
-            FilePlace place = storage.require(file);
-            Map<String, long[]> parts = reader.read(place);
-            add(place.account().equals(courseHome) ? ofStorage : ofStaff, file.key(), parts);
-            return parts;
+        if (task == null) task = startReading(file, reader);
+        try {
+            return budget.await(task);
+        } catch (IOException failed) {
+            if (!task.isDone()) throw new StillReading(failed);
+            // The task has failed, or has finished just after the timeout.
+            return budget.await(task);
+        }
+    }
+
+    private Future<Map<String, long[]>> startReading(CourseFile file, Reader reader) {
+        FutureTask<Map<String, long[]>> task = new FutureTask<>(() -> {
+            try {
+                Map<String, long[]> parts = read(file, reader);
+                save(new TimeBudget(SAVE_TIMEOUT));
+                return parts;
+            } finally {
+                reading.keySet().remove(file.key());
+            }
         });
+        Future<Map<String, long[]>> earlier = reading.putIfAbsent(file.key(), task);
+        if (earlier != null) return earlier;
+        Thread.startVirtualThread(task);
+        return task;
+    }
+
+    private Map<String, long[]> read(CourseFile file, Reader reader) throws IOException, InterruptedException {
+        if (!permits.tryAcquire(courseHome, READ_TIMEOUT)) throw new IOException("other archives took too long");
+        try {
+            return new TimeBudget(READ_TIMEOUT).run(() -> {
+                FilePlace place = storage.require(file);
+                Map<String, long[]> parts = reader.read(place);
+                add(place.account().equals(courseHome) ? ofStorage : ofStaff, file.key(), parts);
+                return parts;
+            });
+        } finally {
+            permits.release(courseHome);
+        }
     }
 
     /// Writes the file if it lacks any hashes. A file that could not be loaded may have more, and so it stays.

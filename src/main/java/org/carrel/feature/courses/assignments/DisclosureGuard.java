@@ -93,6 +93,15 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
                                     + " later, or confirm the files with the code {code}",
                             found.unread().getFirst().path().value(),
                             uncomparedCode));
+        if (!found.pending().isEmpty())
+            throw new Unconfirmed(
+                    409,
+                    Message.of(
+                            "work.still-comparing",
+                            "Carrel is still reading {path} to check that the files contain no student's work; try"
+                                    + " again in a few minutes, or confirm the files with the code {code}",
+                            found.pending().getFirst().path().value(),
+                            uncomparedCode));
     }
 
     private List<OutgoingFile> scan(

@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.zip.ZipInputStream;
 import org.carrel.base.Digests;
+import org.carrel.base.KeyedPermits;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.FileTree;
 
@@ -23,14 +24,17 @@ import org.carrel.feature.files.api.FileTree;
 final class PersonalFiles {
     /// Each hash takes 8 bytes.
     private static final int MAX_CACHED_HASHES = 1_000_000;
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final int MAX_CONCURRENT_READS = 8;
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
+    private static final Duration SAVED_HASHES_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration HANDOUT_TIMEOUT = Duration.ofSeconds(15);
     private static final long EMPTY_FILE = ByteBuffer.wrap(Digests.sha256("")).getLong();
 
     /// @param owners the students who wrote or received each personal content, by its hash. The set is empty if
     ///     the content belongs to nobody who is known, such as a list of marks beside the students' subfolders
     /// @param unread the archives and feedback that could not be compared
-    record Found(Map<Long, Set<AccountId>> owners, List<CourseFile> unread) {}
+    /// @param pending the archives and feedback that are still being read, and that a later call will compare
+    record Found(Map<Long, Set<AccountId>> owners, List<CourseFile> unread, List<CourseFile> pending) {}
 
     /// An archive or a folder of feedback, which has a part for each student.
     private record Source(
@@ -40,6 +44,9 @@ final class PersonalFiles {
     private final BaselineReader baselines;
     private final Map<String, AssignmentHashes> cache = new ConcurrentHashMap<>();
 
+    /// One read for each course leaves its storage free for handouts and downloads.
+    private final KeyedPermits<AccountId> permits = new KeyedPermits<>(1, MAX_CONCURRENT_READS);
+
     PersonalFiles(CourseStorage storage, BaselineReader baselines) {
         this.storage = storage;
         this.baselines = baselines;
@@ -47,11 +54,18 @@ final class PersonalFiles {
 
     /// Looks for the contents in these assignments.
     Found find(List<Assignment> assignments, Set<Long> contents) {
-        TimeBudget budget = new TimeBudget(TIMEOUT);
+        return find(assignments, contents, new TimeBudget(TIMEOUT));
+    }
+
+    /// @param budget how long to wait for the archives and feedback that have not been read before
+    Found find(List<Assignment> assignments, Set<Long> contents, TimeBudget budget) {
+        limitCache(assignments);
+        TimeBudget savedBudget = new TimeBudget(SAVED_HASHES_TIMEOUT);
         // If slow archives used up this time too, the files of a handout would count as personal.
         TimeBudget handoutBudget = new TimeBudget(HANDOUT_TIMEOUT);
         Map<Long, Set<AccountId>> owners = new HashMap<>();
         List<CourseFile> unread = new ArrayList<>();
+        List<CourseFile> pending = new ArrayList<>();
         for (List<Assignment> course : assignments.stream()
                 .collect(Collectors.groupingBy(Assignment::course))
                 .values()) {
@@ -59,22 +73,24 @@ final class PersonalFiles {
             for (Assignment assignment : course) {
                 List<Source> sources = sourcesOf(assignment);
                 if (sources.isEmpty()) continue;
-                AssignmentHashes hashes = load(assignment, budget);
+                AssignmentHashes hashes = load(assignment, savedBudget);
                 for (Source source : sources)
                     try {
                         addMatches(source, hashes.hashesOf(source.file(), source.reader(), budget), contents, inCourse);
                     } catch (CourseStorage.Missing _) {
                         // A file that is lost for good must not stop every later handout.
+                    } catch (AssignmentHashes.StillReading _) {
+                        pending.add(source.file());
                     } catch (IOException _) {
                         if (!storage.store().stateOf(source.file()).erased()) unread.add(source.file());
                     }
-                hashes.save(budget);
+                hashes.save(savedBudget);
             }
             for (Assignment assignment : course) removeHandedOut(assignment, inCourse.keySet(), handoutBudget);
             inCourse.forEach((content, students) ->
                     owners.computeIfAbsent(content, _ -> new HashSet<>()).addAll(students));
         }
-        return new Found(owners, unread);
+        return new Found(owners, unread, pending);
     }
 
     private static void addMatches(
@@ -138,12 +154,19 @@ final class PersonalFiles {
                 .toList();
     }
 
-    private AssignmentHashes load(Assignment assignment, TimeBudget budget) {
+    /// Keeps what this check needs and what is being read, because a check could otherwise never finish.
+    private void limitCache(List<Assignment> needed) {
         long cached =
                 cache.values().stream().mapToLong(AssignmentHashes::hashCount).sum();
-        if (cached >= MAX_CACHED_HASHES) cache.clear();
-        AssignmentHashes hashes =
-                cache.computeIfAbsent(assignment.id(), _ -> new AssignmentHashes(storage, assignment.definition()));
+        if (cached < MAX_CACHED_HASHES) return;
+        Set<String> ids = needed.stream().map(Assignment::id).collect(Collectors.toSet());
+        cache.entrySet()
+                .removeIf(it -> !ids.contains(it.getKey()) && !it.getValue().isReading());
+    }
+
+    private AssignmentHashes load(Assignment assignment, TimeBudget budget) {
+        AssignmentHashes hashes = cache.computeIfAbsent(
+                assignment.id(), _ -> new AssignmentHashes(storage, assignment.definition(), permits));
         hashes.load(budget);
         return hashes;
     }

@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,8 +22,17 @@ final class TimeBudget {
     /// Runs the step on another thread, which is interrupted when the time is used up.
     <T> T run(Callable<T> step) throws IOException {
         FutureTask<T> task = new FutureTask<>(step);
-        long start = System.nanoTime();
         if (remainingNanos > 0) Thread.startVirtualThread(task);
+        try {
+            return await(task);
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    /// Waits for a task that continues when the time is used up.
+    <T> T await(Future<T> task) throws IOException {
+        long start = System.nanoTime();
         try {
             return task.get(remainingNanos, TimeUnit.NANOSECONDS);
         } catch (TimeoutException late) {
@@ -33,7 +43,6 @@ final class TimeBudget {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("Carrel is stopping");
         } finally {
-            task.cancel(true);
             remainingNanos -= System.nanoTime() - start;
         }
     }

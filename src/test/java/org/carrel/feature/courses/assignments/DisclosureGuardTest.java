@@ -9,9 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.user.AccountId;
@@ -162,6 +164,27 @@ class DisclosureGuardTest extends AssignmentSteps {
         files.stored.keySet().removeIf(it -> it.contains("/Teaching/") && !it.equals(hashesKey()));
         assertThat(ownersAfterRestart("solved")).containsExactly(AssignmentFixture.account("s1"));
         assertThat(ownersAfterRestart("failed")).containsExactly(AssignmentFixture.account("s1"));
+    }
+
+    @Test
+    void reading_continues_after_a_check_has_run_out_of_time() throws Exception {
+        files.stored.remove(hashesKey());
+        CourseStorage storage = course.first.storage;
+        List<Assignment> all = storage.store().all().toList();
+        long hash = Fingerprint.hash(new ByteArrayInputStream("solved".getBytes(StandardCharsets.UTF_8)));
+        var personal = new PersonalFiles(storage, new BaselineReader(storage));
+        files.archiveGate = new CountDownLatch(1);
+        files.archiveReads.set(0);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            PersonalFiles.Found early = personal.find(all, Set.of(hash), new TimeBudget(Duration.ZERO));
+            assertThat(early.pending()).anyMatch(it -> !it.isFolder());
+            assertThat(early.unread()).isEmpty();
+        }
+        files.archiveGate.countDown();
+        PersonalFiles.Found later = personal.find(all, Set.of(hash));
+        assertThat(later.pending()).isEmpty();
+        assertThat(later.owners()).containsEntry(hash, Set.of(AssignmentFixture.account("s1")));
+        assertThat(files.archiveReads).hasValue(1);
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -16,7 +17,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileEntries;
@@ -30,7 +34,7 @@ import org.carrel.feature.revisions.Content;
 /// Homes in memory, with only the operations that assignments may use. Keys are a user name and a path, such as
 /// `lea/week1/task.R`. The name of the course's storage is `course`.
 final class MemoryHomes implements AccountFiles {
-    final NavigableMap<String, byte[]> stored = new TreeMap<>();
+    final NavigableMap<String, byte[]> stored = new ConcurrentSkipListMap<>();
     /// The users whose node is down.
     final Set<String> down = new HashSet<>();
     /// The users whose home is unavailable for one operation.
@@ -49,6 +53,12 @@ final class MemoryHomes implements AccountFiles {
 
     /// Empty folders, with the same keys as files.
     final Set<String> folders = new HashSet<>();
+
+    /// Opening an archive waits until this latch is open.
+    volatile CountDownLatch archiveGate = new CountDownLatch(0);
+
+    /// How often an archive was opened.
+    final AtomicInteger archiveReads = new AtomicInteger();
 
     private record MemoryTree(Iterator<FileEntries.Item> rest, Optional<Instant> replicaTime) implements FileTree {
         @Override
@@ -135,7 +145,7 @@ final class MemoryHomes implements AccountFiles {
         String key = key(account, path);
         if (folders.contains(key) || stored.keySet().stream().anyMatch(it -> it.startsWith(key + "/")))
             return entry(path.name(), 0);
-        return entry(path.name(), read(account, path, source).available());
+        return entry(path.name(), contentOf(account, path).length);
     }
 
     @Override
@@ -150,9 +160,25 @@ final class MemoryHomes implements AccountFiles {
 
     @Override
     public InputStream read(AccountId account, HomePath path, FileSource source) throws IOException {
+        if (path.name().endsWith(".zip")) awaitArchiveGate();
+        return new ByteArrayInputStream(contentOf(account, path));
+    }
+
+    private void awaitArchiveGate() throws IOException {
+        archiveReads.incrementAndGet();
+        try {
+            if (archiveGate.getCount() > 0 && !archiveGate.await(30, TimeUnit.SECONDS))
+                throw new IOException("the test did not open the latch");
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
+    }
+
+    private byte[] contentOf(AccountId account, HomePath path) throws IOException {
         byte[] bytes = stored.get(key(account, path));
         if (bytes == null) throw new FileFailure(FileFailure.Reason.NOT_FOUND);
-        return new ByteArrayInputStream(bytes);
+        return bytes;
     }
 
     @Override
