@@ -24,6 +24,8 @@ import org.carrel.feature.files.api.HomePath;
 record CourseStorage(AssignmentStore store, CourseRosters rosters, HomeInspector homes) {
     /// A staff member's home must not delay a deadline.
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+    /// A replica may be older than a file, so only the home can show that the file is missing.
+    private static final List<FileSource> SOURCES = List.of(FileSource.HOME_OR_REPLICA, FileSource.HOME);
 
     /// Returns whether the assignment is still handed out and collected.
     boolean isActive(Assignment assignment) {
@@ -167,9 +169,10 @@ record CourseStorage(AssignmentStore store, CourseRosters rosters, HomeInspector
         AccountId storage = homes.storageOf(file.course());
         if (!file.isFolder()) return findArchive(storage, file.path());
         // A replica without the marker may have only a part of the handout.
-        return homes.exists(storage, file.marker(), FileSource.HOME_OR_REPLICA)
-                ? Optional.of(new FilePlace(storage, file.path(), FileSource.HOME_OR_REPLICA))
-                : Optional.empty();
+        for (FileSource source : SOURCES)
+            if (homes.exists(storage, file.marker(), source))
+                return Optional.of(new FilePlace(storage, file.path(), source));
+        return Optional.empty();
     }
 
     private Optional<FilePlace> findWithStaff(CourseFile file) throws IOException, InterruptedException {
@@ -186,8 +189,7 @@ record CourseStorage(AssignmentStore store, CourseRosters rosters, HomeInspector
     }
 
     private Optional<FilePlace> findArchive(AccountId account, HomePath path) throws IOException, InterruptedException {
-        // A replica may be older than the archive, so only the home can show that the archive is missing.
-        for (FileSource source : List.of(FileSource.HOME_OR_REPLICA, FileSource.HOME)) {
+        for (FileSource source : SOURCES) {
             Optional<HomePath> found = homes.find(account, path, source);
             if (found.isPresent()) return Optional.of(new FilePlace(account, found.get(), source));
         }

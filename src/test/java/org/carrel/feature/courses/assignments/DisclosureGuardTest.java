@@ -188,6 +188,17 @@ class DisclosureGuardTest extends AssignmentSteps {
     }
 
     @Test
+    void feedback_that_only_the_replica_lacks_does_not_count_as_lost() throws Exception {
+        files.put("lea/next/a", "failed");
+        files.move("lea/Teaching/", "gone/");
+        files.outdated.add("course");
+        Answer.Whole answer = send(CourseFile.Kind.HANDOUT, "next", "");
+        assertThat(answer.status()).isEqualTo(409);
+        assertThat(RestApiFixture.body(answer).at("/detailMessage/values/code").asText())
+                .isNotEmpty();
+    }
+
+    @Test
     void damaged_hashes_are_rebuilt() throws Exception {
         files.put(hashesKey(), "{}");
         assertThat(ownersAfterRestart("solved")).containsExactly(AssignmentFixture.account("s1"));

@@ -41,6 +41,9 @@ final class MemoryHomes implements AccountFiles {
     final Set<String> moving = new HashSet<>();
     /// The users whose node responds, but cannot read their homes.
     final Set<String> unmounted = new HashSet<>();
+    /// The users whose home is unavailable, and whose replica is older than all of their files.
+    final Set<String> outdated = new HashSet<>();
+
     final Map<String, Instant> replicas = new HashMap<>();
     /// Entries that come first in a user's trees.
     final Map<String, List<FileEntries.Item>> extraEntries = new HashMap<>();
@@ -142,6 +145,9 @@ final class MemoryHomes implements AccountFiles {
 
     @Override
     public FileEntry describe(AccountId account, HomePath path, FileSource source) throws IOException {
+        if (outdated.contains(nameOf(account)))
+            throw new FileFailure(
+                    source.equals(FileSource.HOME) ? FileFailure.Reason.UNAVAILABLE : FileFailure.Reason.NOT_FOUND);
         String key = key(account, path);
         if (folders.contains(key) || stored.keySet().stream().anyMatch(it -> it.startsWith(key + "/")))
             return entry(path.name(), 0);
