@@ -19,6 +19,7 @@ import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.feature.files.api.FileEntries;
 import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileFailure;
+import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
 
@@ -33,7 +34,7 @@ record OpenedWork(SelectedEntries entries, boolean isReplica, Closeable source) 
     static OpenedWork current(CourseStorage storage, Assignment assignment, CourseMember student)
             throws IOException, InterruptedException {
         FileTree tree = StudentFolder.open(
-                storage.homes().files(), student, assignment.definition().studentFolder());
+                storage.homes().files(), student, assignment.definition().studentFolder(), FileSource.HOME_OR_REPLICA);
         return new OpenedWork(FolderLimit.WORK.select(tree), tree.replicaTime().isPresent(), tree);
     }
 

@@ -46,13 +46,13 @@ final class StudentFolder {
     private final Request request;
     private final Instant time;
     private final TimeBudget budget;
+    private final FileSource source;
     private final List<String> names = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
     private final List<String> leftOut = new ArrayList<>();
     private final List<Fingerprint> fingerprints = new ArrayList<>();
     private WorkChanges changes = WorkChanges.UNKNOWN;
     private String outcome = WorkReceipt.INCOMPLETE;
-    private FileSource source = FileSource.HOME_OR_REPLICA;
     private @Nullable Instant replicaTime;
     private FileFailure.@Nullable Reason refusal;
     private int entryCount;
@@ -66,6 +66,9 @@ final class StudentFolder {
         budget = new TimeBudget(request.timeout());
         this.homes = homes;
         this.request = request;
+        source = request.isLastAttempt()
+                ? FileSource.HOME_OR_REPLICA
+                : new FileSource.Current(FileSource.Fallback.IF_UNREACHABLE);
         this.student = student;
         this.time = time.truncatedTo(ChronoUnit.SECONDS);
     }
@@ -185,26 +188,14 @@ final class StudentFolder {
         return entries;
     }
 
-    /// A node can respond although its homes are unavailable, for example if their disk is not mounted.
     private FileTree openWork() throws IOException, InterruptedException {
-        try {
-            return open(homes.files(), student, request.folder());
-        } catch (FileFailure failed) {
-            if (!request.isLastAttempt() || failed.reason() != FileFailure.Reason.UNAVAILABLE) throw failed;
-            try {
-                FileTree tree = homes.files().readTree(student.account(), request.folder(), FileSource.REPLICA);
-                source = FileSource.REPLICA;
-                return tree;
-            } catch (FileFailure inReplica) {
-                throw failed;
-            }
-        }
+        return open(homes.files(), student, request.folder(), source);
     }
 
-    static FileTree open(AccountFiles files, CourseMember student, HomePath folder)
+    static FileTree open(AccountFiles files, CourseMember student, HomePath folder, FileSource source)
             throws IOException, InterruptedException {
         try {
-            return files.readTree(student.account(), folder, FileSource.HOME_OR_REPLICA);
+            return files.readTree(student.account(), folder, source);
         } catch (FileFailure failed) {
             if (failed.reason() != FileFailure.Reason.NOT_FOUND) throw failed;
             // A replica may be older than the folder, so only the home can show that the folder is missing.

@@ -6,17 +6,21 @@ import org.carrel.domain.machine.NodeName;
 
 /// The copy of a home directory from which files are read.
 public sealed interface FileSource {
-    FileSource HOME = new Current(false);
+    FileSource HOME = new Current(Fallback.NEVER);
 
-    /// The home, or its newest replica if the home's node is unreachable.
-    FileSource HOME_OR_REPLICA = new Current(true);
+    /// The home, or its newest replica if the home's node is unreachable or cannot read the home.
+    FileSource HOME_OR_REPLICA = new Current(Fallback.IF_UNAVAILABLE);
 
-    /// The newest replica, for a home whose node responds but cannot read it.
-    FileSource REPLICA = new Replica();
+    /// When the newest replica takes the place of the home.
+    enum Fallback {
+        NEVER,
+        /// This is for a caller that tries again, because a home on a node that responds may only be moving.
+        IF_UNREACHABLE,
+        /// This includes a node that responds, but has not mounted its homes.
+        IF_UNAVAILABLE
+    }
 
-    record Replica() implements FileSource {}
-
-    record Current(boolean allowsReplica) implements FileSource {}
+    record Current(Fallback fallback) implements FileSource {}
 
     /// The snapshot that a node took at a certain time.
     record Snapshot(NodeName node, Instant at) implements FileSource {

@@ -84,8 +84,14 @@ public final class ClusterFiles implements AccountFiles {
                 limit >= 1 && limit <= MAX_PAGE_ENTRIES, "the page size must be between 1 and " + MAX_PAGE_ENTRIES);
         HomePath afterName = new HomePath(after.isEmpty() ? "" : after.substring(1));
         List<FileEntry> entries = new ArrayList<>();
-        try (WorkerConnection worker = listingRouter().open(account, source)) {
-            collect(worker, entries, "list", folder, limit + 1, !after.startsWith(AFTER_FILE), afterName);
+        try {
+            entries.addAll(listingRouter().read(account, source, worker -> {
+                try (worker) {
+                    List<FileEntry> found = new ArrayList<>();
+                    collect(worker, found, "list", folder, limit + 1, !after.startsWith(AFTER_FILE), afterName);
+                    return found;
+                }
+            }));
         } catch (FileFailure failure) {
             ignoreMissingHome(failure, folder, source);
         }
@@ -120,8 +126,8 @@ public final class ClusterFiles implements AccountFiles {
     @Override
     public FileEntry describe(AccountId account, HomePath path, FileSource source)
             throws IOException, InterruptedException {
-        try (WorkerConnection worker = listingRouter().open(account, source)) {
-            return worker.request("describe", path).entry().withPath(path);
+        try {
+            return describeEntry(account, path, source).entry().withPath(path);
         } catch (FileFailure failure) {
             ignoreMissingHome(failure, path, source);
             return new FileEntry(path, FileEntry.Type.FOLDER, 0, Instant.EPOCH, true);
@@ -130,34 +136,40 @@ public final class ClusterFiles implements AccountFiles {
 
     /// Returns no bytes if the target is unknown.
     byte[] linkTarget(AccountId account, HomePath link, FileSource source) throws IOException, InterruptedException {
-        try (WorkerConnection worker = listingRouter().open(account, source)) {
-            return worker.request("describe", link).expect(Frame.ENTRY).linkTarget();
-        }
+        return describeEntry(account, link, source).linkTarget();
+    }
+
+    private Frame describeEntry(AccountId account, HomePath path, FileSource source)
+            throws IOException, InterruptedException {
+        return listingRouter().read(account, source, worker -> {
+            try (worker) {
+                return worker.request("describe", path).expect(Frame.ENTRY);
+            }
+        });
     }
 
     @Override
     public InputStream read(AccountId account, HomePath file, FileSource source)
             throws IOException, InterruptedException {
-        WorkerConnection worker = router().open(account, source);
-        try {
-            return new ReceivedContent(worker, worker.request("read", file).entry(), worker::close);
-        } catch (IOException failed) {
-            worker.close();
-            throw failed;
-        }
+        FileRouter.Reading<InputStream> reading = worker ->
+                new ReceivedContent(worker, worker.request("read", file).entry(), worker::close);
+        return router().read(account, source, reading);
     }
 
     @Override
     public FileTree readTree(AccountId account, HomePath folder, FileSource source)
             throws IOException, InterruptedException {
-        WorkerConnection worker = router().open(account, source);
+        return router().read(account, source, worker -> requestTree(worker, folder, source));
+    }
+
+    private static FileTree requestTree(WorkerConnection worker, HomePath folder, FileSource source)
+            throws IOException {
         try {
             worker.request("tree", folder).expect(Frame.RESULT);
             return new ReceivedTree(worker, false);
-        } catch (IOException failed) {
-            worker.close();
-            if (!(failed instanceof FileFailure failure)) throw failed;
+        } catch (FileFailure failure) {
             ignoreMissingHome(failure, folder, source);
+            worker.close();
             return new ReceivedTree(worker, true);
         }
     }

@@ -75,7 +75,39 @@ public record FileRouter(
                 .map(Owner.class::cast);
     }
 
-    WorkerConnection open(AccountId account, FileSource source) throws IOException, InterruptedException {
+    /// Sends the request of an operation that only reads. It must close the worker, unless its result does.
+    interface Reading<T> {
+        T from(WorkerConnection worker) throws IOException;
+    }
+
+    /// Every read from a [FileSource] goes through this method. A node starts an operation even if its homes
+    /// are not mounted, so only the response to the request shows that the replica is needed.
+    <T> T read(AccountId account, FileSource source, Reading<T> reading) throws IOException, InterruptedException {
+        WorkerConnection worker = open(account, source);
+        try {
+            return readOrClose(worker, reading);
+        } catch (FileFailure inHome) {
+            if (inHome.reason() != Reason.UNAVAILABLE
+                    || !source.equals(FileSource.HOME_OR_REPLICA)
+                    || worker.replicaTime().isPresent()) throw inHome;
+            try {
+                return readOrClose(startReplica(account).orElseThrow(() -> inHome), reading);
+            } catch (FileFailure inReplica) {
+                throw inReplica.reason() == Reason.UNAVAILABLE ? inHome : inReplica;
+            }
+        }
+    }
+
+    private static <T> T readOrClose(WorkerConnection worker, Reading<T> reading) throws IOException {
+        try {
+            return reading.from(worker);
+        } catch (IOException failed) {
+            worker.close();
+            throw failed;
+        }
+    }
+
+    private WorkerConnection open(AccountId account, FileSource source) throws IOException, InterruptedException {
         return switch (source) {
             case FileSource.Snapshot(var node, var at) ->
                 start(
@@ -83,10 +115,8 @@ public record FileRouter(
                                 new NodeFiles.Start(
                                         account.value(), Access.SNAPSHOT, at.toEpochMilli(), false, purpose.name()))
                         .orElseThrow(() -> unreachable(node));
-            case FileSource.Current(var allowsReplica) ->
-                allowsReplica ? openHomeOrReplica(account) : open(account, Access.READ);
-            case FileSource.Replica() ->
-                startReplica(account).orElseThrow(() -> new FileFailure(Reason.UNAVAILABLE, "no replica is available"));
+            case FileSource.Current(var fallback) ->
+                fallback == FileSource.Fallback.NEVER ? open(account, Access.READ) : openHomeOrReplica(account);
         };
     }
 

@@ -33,6 +33,7 @@ import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.launch.storage.FileWorkers;
 import org.carrel.support.LoopDisk;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -299,13 +300,32 @@ class AccountFilesTest {
     }
 
     @Test
-    void the_replica_is_read_only_on_request() throws Exception {
+    void every_read_falls_back_to_the_replica_if_the_homes_are_not_mounted() throws Exception {
         write("a", "a");
-        assertFails(Reason.UNAVAILABLE, () -> tree(FileSource.REPLICA));
         Instant time = fixture.snapshot("ada");
-        try (FileTree tree = files.readTree(ada, ROOT, FileSource.REPLICA)) {
+        FileWorkers real = fixture.workers;
+        fixture.workers = (job, from, to) -> {
+            if (job.access().usesHome()) throw new IOException("the homes are not mounted");
+            return real.runWorker(job, from, to);
+        };
+        assertFails(Reason.UNAVAILABLE, () -> tree(HOME));
+        assertFails(Reason.UNAVAILABLE, () -> tree(new FileSource.Current(FileSource.Fallback.IF_UNREACHABLE)));
+        FileSource source = FileSource.HOME_OR_REPLICA;
+        assertThat(files.list(ada, ROOT, source, "", 10).entries())
+                .anyMatch(it -> it.path().equals(path("a")));
+        assertThat(files.describe(ada, path("a"), source).bytes()).isEqualTo(1);
+        try (InputStream content = files.read(ada, path("a"), source)) {
+            assertThat(content).hasContent("a");
+        }
+        try (FileTree tree = files.readTree(ada, ROOT, source)) {
             assertThat(tree.replicaTime()).contains(time);
         }
+    }
+
+    @Test
+    void the_replica_is_read_only_on_request() throws Exception {
+        write("a", "a");
+        Instant time = fixture.snapshot("ada");
         fixture.locations =
                 HomeLocations.EMPTY.with(new UserId("ada"), new HomeLocations.Entry(new NodeName("down"), 1));
         assertFails(Reason.UNAVAILABLE, () -> tree(HOME));
