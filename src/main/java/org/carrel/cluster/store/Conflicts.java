@@ -65,7 +65,8 @@ public final class Conflicts implements AlertSource {
     /// What a gateway had seen of a record that it deleted. A deleted record may drop its fields.
     /// @param dependents what it had seen of each [Dependent] record, by type and key. Null if the deletion of
     ///     another record with the same ID has already noted that
-    record Deletion(SeenChanges seen, Instant expires, @Nullable Map<String, SeenChanges> dependents) {
+    record Deletion(
+            SeenChanges seen, Instant expires, @Nullable Map<String, SeenChanges> dependents) {
         Deletion merged(Deletion other) {
             return new Deletion(
                     seen.merged(other.seen),
@@ -116,7 +117,8 @@ public final class Conflicts implements AlertSource {
         // A user or an assignment has two records. When the second is deleted, the dependents may be gone.
         boolean isNoted = store.maps()
                 .map(map -> map.type().name())
-                .anyMatch(other -> !other.equals(type) && deletions.get(other + " " + key).isPresent());
+                .anyMatch(other ->
+                        !other.equals(type) && deletions.get(other + " " + key).isPresent());
         Map<String, SeenChanges> dependents = isNoted
                 ? null
                 : dependentsOf(key)

@@ -243,7 +243,9 @@ class StudentWorkTest extends AssignmentSteps {
         assertThat(new AssignmentAlerts(course.first.storage, course.clock).activeAlerts())
                 .extracting(Alert::key)
                 .containsExactly("courses.handout-conflict");
-        assertThat(seenBy("lea").get("postponedTo")).isNotNull().isEqualTo(seenBy("lea").get("start"));
+        assertThat(seenBy("lea").get("postponedTo"))
+                .isNotNull()
+                .isEqualTo(seenBy("lea").get("start"));
 
         advance(HOUR);
         second.runDueJobs();
