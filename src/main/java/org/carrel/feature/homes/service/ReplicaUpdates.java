@@ -98,6 +98,9 @@ final class ReplicaUpdates implements AutoCloseable {
     /// The time of each home's last complete replica. Without one, it is the time when this process first saw the home.
     private final Map<Owner, Instant> lastComplete = new ConcurrentHashMap<>();
 
+    /// The last known lineage of each home, so that a session's start need not read a disk that may hang.
+    private final Map<Owner, Lineage> lineages = new ConcurrentHashMap<>();
+
     private final HomeProblems failures = new HomeProblems();
     private final HomeProblems badReplicas = new HomeProblems();
 
@@ -136,6 +139,7 @@ final class ReplicaUpdates implements AutoCloseable {
         badReplicas.retain(homes.registry()::isHere);
         unflushed.retain(homes.registry()::isHere);
         lastComplete.keySet().removeIf(user -> !homes.registry().isHere(user));
+        lineages.keySet().removeIf(user -> !homes.registry().isHere(user));
         unprotectedSince.keySet().removeIf(user -> !homes.registry().isHere(user));
     }
 
@@ -168,14 +172,10 @@ final class ReplicaUpdates implements AutoCloseable {
     }
 
     /// Records a home as unflushed before a writer changes it, because a power cut can come before the next
-    /// round. A failure is only logged, and that round tries again.
+    /// round.
     void recordWriter(Owner user) {
-        if (!user.hasPersistentHome() || !homes.registry().isHere(user) || unflushed.has(user)) return;
-        try {
-            copies.find(user, Kind.HOME).label().lineage().ifPresent(it -> unflushed.recordIfAbsent(user, it));
-        } catch (IOException failed) {
-            log.warn("could not record an unflushed home user={} cause={}", user, failed.toString());
-        }
+        Lineage known = lineages.get(user);
+        if (known != null) unflushed.recordIfAbsent(user, known);
     }
 
     /// A home that has been used since the boot has new work, so it stays the home.
@@ -207,6 +207,7 @@ final class ReplicaUpdates implements AutoCloseable {
         Owner user = home.user();
         if (queue.isUnderWay(user) || justSent.contains(user)) return;
         if (isInDoubt(user)) return;
+        home.label().lineage().ifPresent(it -> lineages.put(user, it));
         if (changed.contains(user)) home.label().lineage().ifPresent(it -> unflushed.recordUse(user, it));
         Map<NodeName, Replica> replicas = survey.replicasOf(user);
         Optional<NodeName> diverged = replicas.entrySet().stream()
@@ -265,6 +266,7 @@ final class ReplicaUpdates implements AutoCloseable {
             next = next.with(homes.registry().owners().current(home.user()).orElseThrow());
         if (!copies.relabel(home, next)) return Optional.empty();
         unrecorded.remove(home.user());
+        lineages.put(home.user(), lineage);
         return Optional.of(home.with(next));
     }
 

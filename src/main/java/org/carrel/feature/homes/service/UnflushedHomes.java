@@ -73,12 +73,6 @@ public final class UnflushedHomes {
         return Optional.ofNullable(marks.get(user)).filter(mark -> !mark.boot().equals(boot));
     }
 
-    boolean has(Owner user) {
-        synchronized (lockOf(user)) {
-            return marks.containsKey(user);
-        }
-    }
-
     /// Call this method before the home's label gets the generation `next`.
     void recordAdvance(Owner user, Lineage current, Lineage next) throws IOException {
         synchronized (lockOf(user)) {
