@@ -66,9 +66,8 @@ final class StudentFolder {
         budget = new TimeBudget(request.timeout());
         this.homes = homes;
         this.request = request;
-        source = request.isLastAttempt()
-                ? FileSource.HOME_OR_REPLICA
-                : new FileSource.Current(FileSource.Fallback.IF_UNREACHABLE);
+        source = new FileSource.Current(
+                request.isLastAttempt() ? FileSource.Fallback.IF_BUSY : FileSource.Fallback.IF_UNREACHABLE);
         this.student = student;
         this.time = time.truncatedTo(ChronoUnit.SECONDS);
     }

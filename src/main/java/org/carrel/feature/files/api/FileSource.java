@@ -11,13 +11,19 @@ public sealed interface FileSource {
     /// The home, or its newest replica if the home's node is unreachable or cannot read the home.
     FileSource HOME_OR_REPLICA = new Current(Fallback.IF_UNAVAILABLE);
 
-    /// When the newest replica takes the place of the home.
+    /// When the newest replica takes the place of the home. Each value includes the ones before it.
     enum Fallback {
         NEVER,
         /// This is for a caller that tries again, because a home on a node that responds may only be moving.
         IF_UNREACHABLE,
         /// This includes a node that responds, but has not mounted its homes.
-        IF_UNAVAILABLE
+        IF_UNAVAILABLE,
+        /// This also includes a node that has too many file operations. It is for a caller that cannot try again.
+        IF_BUSY
+    }
+
+    default boolean usesReplica(Fallback when) {
+        return this instanceof Current(var fallback) && fallback.compareTo(when) >= 0;
     }
 
     record Current(Fallback fallback) implements FileSource {}

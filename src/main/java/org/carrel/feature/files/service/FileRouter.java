@@ -83,18 +83,29 @@ public record FileRouter(
     /// Every read from a [FileSource] goes through this method. A node starts an operation even if its homes
     /// are not mounted, so only the response to the request shows that the replica is needed.
     <T> T read(AccountId account, FileSource source, Reading<T> reading) throws IOException, InterruptedException {
-        WorkerConnection worker = open(account, source);
+        WorkerConnection worker;
+        try {
+            worker = open(account, source);
+        } catch (FileFailure refused) {
+            if (!source.usesReplica(FileSource.Fallback.IF_BUSY)) throw refused;
+            return readReplicaAfter(refused, account, reading);
+        }
         try {
             return readOrClose(worker, reading);
         } catch (FileFailure inHome) {
-            if (inHome.reason() != Reason.UNAVAILABLE
-                    || !source.equals(FileSource.HOME_OR_REPLICA)
+            if (!source.usesReplica(FileSource.Fallback.IF_UNAVAILABLE)
                     || worker.replicaTime().isPresent()) throw inHome;
-            try {
-                return readOrClose(startReplica(account).orElseThrow(() -> inHome), reading);
-            } catch (FileFailure inReplica) {
-                throw inReplica.reason() == Reason.UNAVAILABLE ? inHome : inReplica;
-            }
+            return readReplicaAfter(inHome, account, reading);
+        }
+    }
+
+    private <T> T readReplicaAfter(FileFailure inHome, AccountId account, Reading<T> reading)
+            throws IOException, InterruptedException {
+        if (inHome.reason() != Reason.UNAVAILABLE) throw inHome;
+        try {
+            return readOrClose(startReplica(account).orElseThrow(() -> inHome), reading);
+        } catch (FileFailure inReplica) {
+            throw inReplica.reason() == Reason.UNAVAILABLE ? inHome : inReplica;
         }
     }
 

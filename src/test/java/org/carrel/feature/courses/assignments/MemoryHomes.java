@@ -105,7 +105,8 @@ final class MemoryHomes implements AccountFiles {
     @Override
     public FileTree readTree(AccountId account, HomePath folder, FileSource source) throws IOException {
         String user = nameOf(account);
-        if (unmounted.contains(user) && !(source.equals(FileSource.HOME_OR_REPLICA) && replicas.containsKey(user)))
+        if (unmounted.contains(user)
+                && !(source.usesReplica(FileSource.Fallback.IF_UNAVAILABLE) && replicas.containsKey(user)))
             throw new FileFailure(FileFailure.Reason.UNAVAILABLE, "not mounted");
         if (replicas.containsKey(user) && source.equals(FileSource.HOME)) throw new IOException("the node is down");
         String prefix = key(account, folder) + (folder.isRoot() ? "" : "/");

@@ -323,6 +323,17 @@ class AccountFilesTest {
     }
 
     @Test
+    void only_a_caller_that_cannot_wait_reads_the_replica_of_a_busy_node() throws Exception {
+        write("a", "a");
+        Instant time = fixture.snapshot("ada");
+        fixture.isBusy = true;
+        assertFails(Reason.UNAVAILABLE, () -> tree(FileSource.HOME_OR_REPLICA));
+        try (FileTree tree = files.readTree(ada, ROOT, new FileSource.Current(FileSource.Fallback.IF_BUSY))) {
+            assertThat(tree.replicaTime()).contains(time);
+        }
+    }
+
+    @Test
     void the_replica_is_read_only_on_request() throws Exception {
         write("a", "a");
         Instant time = fixture.snapshot("ada");

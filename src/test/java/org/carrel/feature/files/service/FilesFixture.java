@@ -1,6 +1,7 @@
 package org.carrel.feature.files.service;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +48,7 @@ public final class FilesFixture implements AutoCloseable {
 
     /// A test can replace the real worker.
     volatile FileWorkers workers;
+    volatile boolean isBusy;
 
     /// A test can limit what the node writes.
     volatile DiskWrites disk = DiskWrites.NONE;
@@ -78,7 +80,7 @@ public final class FilesFixture implements AutoCloseable {
         Node node = new FakeNode() {
             @Override
             public <T> T api(Class<T> type) {
-                return type.cast(local);
+                return type.cast(isBusy ? refusingHomes() : local);
             }
         };
         OtherNode listed = new OtherNode(
@@ -97,6 +99,17 @@ public final class FilesFixture implements AutoCloseable {
                 NodeFiles.Purpose.TRANSFER,
                 GroupFolders.NONE,
                 Optional.empty()));
+    }
+
+    /// The replica is on the same node here, so that node must refuse only operations in homes.
+    private Object refusingHomes() {
+        return Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {NodeFiles.class},
+                (_, method, arguments) -> arguments[0] instanceof NodeFiles.Start start
+                                && start.access().usesHome()
+                        ? new NodeFiles.Started(null, "too many file operations")
+                        : method.invoke(local, arguments));
     }
 
     void addAbsentNode(String name) {
