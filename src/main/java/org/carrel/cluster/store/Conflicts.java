@@ -3,7 +3,6 @@ package org.carrel.cluster.store;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -155,19 +154,8 @@ public final class Conflicts implements AlertSource {
 
     private Stream<StoredDependent> dependentsOf(String id) {
         return store.maps()
-                .filter(map -> Dependent.class.isAssignableFrom(map.type().json()))
-                .flatMap(map -> dependentsIn(map, id).stream());
-    }
-
-    private <V> List<StoredDependent> dependentsIn(ReplicatedMap<V> map, String id) {
-        List<StoredDependent> found = new ArrayList<>();
-        map.all().forEach((key, value) -> {
-            if (value instanceof Dependent dependent
-                    && dependent.dependsOn(id, key)
-                    && store.now().isBefore(map.type().keepUntil().apply(value)))
-                found.add(new StoredDependent(map.type().name(), key, dependent));
-        });
-        return found;
+                .flatMap(map -> map.dependentsOf(id).entrySet().stream()
+                        .map(it -> new StoredDependent(map.type().name(), it.getKey(), it.getValue())));
     }
 
     /// Records each change in `input` that the merge with `other` has discarded.

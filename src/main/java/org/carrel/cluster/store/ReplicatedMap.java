@@ -3,6 +3,7 @@ package org.carrel.cluster.store;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.carrel.base.Alert;
 import org.carrel.base.json.Json;
+import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Edited;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,7 @@ public final class ReplicatedMap<V> {
     private final RecordFile<V> file;
     private final Map<String, V> records = new ConcurrentHashMap<>();
     private final List<BiConsumer<String, V>> listeners = new CopyOnWriteArrayList<>();
+    private final DependentKeys dependents = new DependentKeys();
     private volatile long version;
 
     ReplicatedMap(ReplicatedStore store, RecordType<V> type, RecordFile<V> file) throws IOException {
@@ -146,6 +149,7 @@ public final class ReplicatedMap<V> {
         records.forEach((key, value) -> {
             if (!irrelevant.test(key, value)) return;
             records.remove(key);
+            dependents.remove(key, value);
             store.log().remove(type.name(), key);
         });
     }
@@ -179,7 +183,7 @@ public final class ReplicatedMap<V> {
 
     private void publish(Map<String, V> changed) {
         changed.forEach((key, value) -> {
-            records.put(key, value);
+            if (records.put(key, value) == null) dependents.add(key, value);
             listeners.forEach(listener -> listener.accept(key, value));
             store.log().changed(type.name(), key);
         });
@@ -223,6 +227,14 @@ public final class ReplicatedMap<V> {
             file.markUnsaved(failed);
         }
         return file.isSaved();
+    }
+
+    /// Returns the records, by key, that lose their effect when the record with this ID is deleted.
+    Map<String, Dependent> dependentsOf(String id) {
+        Map<String, Dependent> found = new HashMap<>();
+        for (String key : dependents.of(id))
+            get(key).filter(value -> !isExpired(value)).ifPresent(value -> found.put(key, (Dependent) value));
+        return found;
     }
 
     RecordType<V> type() {

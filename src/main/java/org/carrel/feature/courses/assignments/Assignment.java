@@ -184,8 +184,8 @@ public record Assignment(
     }
 
     @Override
-    public boolean dependsOn(String id, String key) {
-        return course().equals(id);
+    public List<String> ownerIds(String key) {
+        return List.of(course());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.carrel.feature.courses.assignments;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.replication.Dependent;
@@ -52,8 +53,8 @@ public record ScheduledAssignment(
     }
 
     @Override
-    public boolean dependsOn(String id, String key) {
-        return assignment.dependsOn(id, key);
+    public List<String> ownerIds(String key) {
+        return assignment.ownerIds(key);
     }
 
     @Override
