@@ -1,9 +1,13 @@
 package org.carrel.e2e.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +74,15 @@ final class Resident {
         while (written.size() > 1 && !isInReplica(at, written.getLast())) written.removeLast();
         for (String file : List.of(written.getFirst(), written.getLast())) user.files.put(file, file);
         return "the replica has the unflushed files " + user.files.keySet();
+    }
+
+    /// Empties a replicated file on a disk without power, as happens to a file that is just being saved again.
+    /// A transfer to the node may have flushed the disk, so the power cut alone does not always damage a file.
+    void emptyFileOn(Gateway node) throws IOException {
+        String file = Collections.min(user.files.keySet());
+        Path home = cluster.diskOf(node).at().resolve(HOME);
+        if (!Files.isDirectory(home)) throw new IOException("there is no home in " + home);
+        if (Files.exists(home.resolve(file))) Files.write(home.resolve(file), new byte[0]);
     }
 
     String startSession(Gateway at) throws Exception {

@@ -105,6 +105,7 @@ final class Scenario {
         Log.line("---- round %d: %s at %s", ++model.round, fault, victim);
         prepare(fault, victim);
         List<Gateway> gateways = fault.inject(cluster, victim, pick.random());
+        if (fault == Fault.POWER_CUT_AFTER_TRANSFER) resident.emptyFileOn(victim);
         Log.line("the fault has struck");
         struck.add(fault);
         model.fault = fault;
