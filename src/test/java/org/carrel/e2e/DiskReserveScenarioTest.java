@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.io.TempDirFactory;
 class DiskReserveScenarioTest {
     private static final int DISK_MEBIBYTES = 2048;
     private static final String LOW = "less free space than its reserve";
+
+    private static final String STEADY_WRITER = "while :; do head -c 20M /dev/zero; sleep 0.2; done";
 
     /// A session with a directory in `/tmp` would keep the machine's `/tmp`.
     static class OutsideTmp implements TempDirFactory {
@@ -65,6 +68,32 @@ class DiskReserveScenarioTest {
                     .isEqualTo(204);
             Await.until("the reserve is free again", () -> !alerts().contains(LOW));
             save(start("ada"), 1);
+        }
+    }
+
+    @Test
+    void a_student_who_writes_to_a_deleted_file_is_stopped() throws Exception {
+        try (LoopDisk disk = newDisk();
+                RunningCarrel _ = startCarrel(disk, "")) {
+            whileBenWorks(() -> {
+                Shell ada = start("ada");
+                run(ada, "(exec >/tmp/file; rm /tmp/file; " + STEADY_WRITER + ") >/dev/null 2>&1 &");
+                awaitStop(ada);
+                awaitAlert("ada was filling the disk");
+            });
+        }
+    }
+
+    @Test
+    void two_students_who_write_equally_fast_are_both_stopped() throws Exception {
+        try (LoopDisk disk = newDisk();
+                RunningCarrel _ = startCarrel(disk, "")) {
+            whileBenWorks(() -> {
+                List<Shell> writers = List.of(start("ada"), start("admin"));
+                for (Shell shell : writers)
+                    run(shell, "(exec >$HOME/endless; " + STEADY_WRITER + ") >/dev/null 2>&1 &");
+                for (Shell shell : writers) awaitStop(shell);
+            });
         }
     }
 
@@ -164,6 +193,10 @@ class DiskReserveScenarioTest {
                 .isEqualTo(run(shell, "stat -L -c %d $HOME"));
         // The pause lets the response arrive before the session is killed.
         run(shell, "(sleep 0.2; exec cat /dev/zero >" + target + "/endless) >/dev/null 2>&1 &");
+        awaitStop(shell);
+    }
+
+    private void awaitStop(Shell shell) throws Exception {
         assertThat(carrel.awaitState(shell.user(), shell.id(), "ended")
                         .path("reason")
                         .asText())

@@ -201,6 +201,10 @@ public final class ProcessLauncher
         return processControl.measureTmpByUid(tmp);
     }
 
+    public Map<Integer, Long> measureDeletedFilesByUid(long device) throws IOException, InterruptedException {
+        return processControl.measureDeletedFilesByUid(device);
+    }
+
     public Map<Integer, Long> writtenBytesByUid() throws IOException {
         return processControl.writtenBytesByUid();
     }

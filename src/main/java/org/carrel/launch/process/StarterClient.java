@@ -225,6 +225,11 @@ public final class StarterClient implements ProcessControl {
     }
 
     @Override
+    public Map<Integer, Long> measureDeletedFilesByUid(long device) throws IOException {
+        return bytesByUid(new Request.MeasureDeletedFiles(device));
+    }
+
+    @Override
     public Map<Integer, Long> writtenBytesByUid() throws IOException {
         return bytesByUid(new Request.CountWrittenBytes());
     }

@@ -113,6 +113,9 @@ public interface ProcessControl extends AutoCloseable {
 
     Map<Integer, Long> measureTmpByUid(SharedTmp tmp) throws IOException, InterruptedException;
 
+    /// Returns the bytes of the deleted files that each uid's processes still write to on one file system.
+    Map<Integer, Long> measureDeletedFilesByUid(long device) throws IOException, InterruptedException;
+
     /// Returns how much each uid's running processes have written to any disk.
     Map<Integer, Long> writtenBytesByUid() throws IOException;
 

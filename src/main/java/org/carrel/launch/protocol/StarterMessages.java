@@ -90,6 +90,9 @@ public final class StarterMessages {
         /// The response is `BytesByUid`.
         record CountWrittenBytes() implements Request {}
 
+        /// The response is `BytesByUid`.
+        record MeasureDeletedFiles(long device) implements Request {}
+
         /// The response is `FoundCap`.
         record FindCap(boolean isForContainers) implements Request {}
 

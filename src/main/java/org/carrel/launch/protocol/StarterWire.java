@@ -119,7 +119,8 @@ public final class StarterWire {
         PREPARE_CAP,
         CHANGE_CGROUP,
         FLUSH_HOME,
-        REUSED_NAME
+        REUSED_NAME,
+        MEASURE_DELETED_FILES
     }
 
     private enum ResponseType {
@@ -204,6 +205,8 @@ public final class StarterWire {
                 case Request.MeasureFolderByUid(var folder) ->
                     writeFolder(writeEnum(out, RequestType.MEASURE_FOLDER_BY_UID), folder);
                 case Request.MeasureTmpByUid(var tmp) -> writeEnum(writeEnum(out, RequestType.MEASURE_TMP_BY_UID), tmp);
+                case Request.MeasureDeletedFiles(var device) ->
+                    writeEnum(out, RequestType.MEASURE_DELETED_FILES).writeLong(device);
                 case Request.CountWrittenBytes() -> writeEnum(out, RequestType.COUNT_WRITTEN_BYTES);
                 case Request.SendSignal(var signal, var to) ->
                     write(writeEnum(writeEnum(out, RequestType.SEND_SIGNAL), signal), to);
@@ -342,6 +345,7 @@ public final class StarterWire {
             case MEASURE_TEMPORARY_FILES -> new Request.MeasureTemporaryFiles(new SessionId(text(in)));
             case MEASURE_FOLDER_BY_UID -> new Request.MeasureFolderByUid(groupFolder(in));
             case MEASURE_TMP_BY_UID -> new Request.MeasureTmpByUid(readEnum(in, SharedTmp.values()));
+            case MEASURE_DELETED_FILES -> new Request.MeasureDeletedFiles(in.getLong());
             case COUNT_WRITTEN_BYTES -> new Request.CountWrittenBytes();
             case START -> new Request.Start(job(in));
             case SEND_SIGNAL -> new Request.SendSignal(readEnum(in, Signal.values()), identity(in));

@@ -201,6 +201,11 @@ public final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
+    public Map<Integer, Long> measureDeletedFilesByUid(long device) throws IOException, InterruptedException {
+        return DiskUseByUid.deletedFilesOn(device);
+    }
+
+    @Override
     public Map<Integer, Long> writtenBytesByUid() throws IOException {
         return DiskUseByUid.writtenBytes();
     }

@@ -221,6 +221,8 @@ public final class Starter implements AutoCloseable {
             case Request.MeasureFolderByUid(var folder) ->
                 new Response.BytesByUid(processControl.measureFolderByUid(folder));
             case Request.MeasureTmpByUid(var tmp) -> new Response.BytesByUid(processControl.measureTmpByUid(tmp));
+            case Request.MeasureDeletedFiles(var device) ->
+                new Response.BytesByUid(processControl.measureDeletedFilesByUid(device));
             case Request.CountWrittenBytes() -> new Response.BytesByUid(processControl.writtenBytesByUid());
             case Request.Homes() -> new Response.FoundHomes(userFiles.present());
             case Request.Pack(var user, var inUse) ->

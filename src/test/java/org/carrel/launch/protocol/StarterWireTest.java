@@ -83,6 +83,7 @@ class StarterWireTest {
             new Request.MeasureFolderByUid(new GroupFolder("lab", true)),
             new Request.MeasureTmpByUid(SharedTmp.VAR_TMP),
             new Request.CountWrittenBytes(),
+            new Request.MeasureDeletedFiles(65_024),
             new Request.Clean(IDENTITY),
             new Request.Forget(ID),
             new Request.Pack(ADA, true),

@@ -42,16 +42,19 @@ final class DiskGuard implements AlertSource {
     private static final AlertType FILLED = AlertType.error(
                     "disk.filled",
                     "{user} was filling the disk of {node}: {directory} grew by {size} as the free space ran out",
-                    "ask the user to delete files in My files, and consider a disk quota in `homes.disk`")
+                    "if the files still exist, ask the user to delete them. Consider a disk quota in `homes.disk`")
             .per("user");
 
     private static final Logger log = LoggerFactory.getLogger(DiskGuard.class);
 
     /// Directories are measured only below this multiple of the reserve, because measuring is expensive.
     private static final int SURVEY_FACTOR = 4;
-    /// A user must take this fraction of the reserve to be blamed. Otherwise, the first user who saves a large
+    /// A user must take at least this fraction of the reserve to be blamed. Otherwise, the first user who saves a large
     /// file would be blamed for a disk that somebody else has filled.
     private static final int MIN_SHARE_DIVISOR = 4;
+    /// A user who shares the blame must grow in this many consecutive surveys. Otherwise, a classmate who saves
+    /// one large file beside a runaway session would be stopped with it.
+    private static final int MIN_JOINT_SURVEYS = 3;
     /// A fast writer must be seen in several surveys before the reserve is reached.
     private static final int CHECKS_BEFORE_RESERVE = 4;
 
@@ -72,8 +75,14 @@ final class DiskGuard implements AlertSource {
 
     private record Incident(Alert alert, Instant at) {}
 
-    /// The user who has caused most of the loss in each of the latest surveys, with the growth in all of them.
-    private record Suspect(Owner owner, long bytes) {}
+    /// A user who was a cause of the loss in each of the latest surveys.
+    /// @param cause the cause in the last of these surveys
+    /// @param bytes the growth in all of them
+    private record Suspect(DiskSurvey.Cause cause, long bytes, int surveys) {
+        Owner owner() {
+            return cause.place().owner();
+        }
+    }
 
     private final NodeName node;
     private final GuardedDisk disk;
@@ -87,7 +96,7 @@ final class DiskGuard implements AlertSource {
     /// How often each user has been stopped since the disk last had its reserve.
     private final Map<Owner, Integer> stops = new HashMap<>();
     private final Set<SessionId> stopped = new HashSet<>();
-    private Optional<Suspect> suspect = Optional.empty();
+    private Map<Owner, Suspect> suspects = Map.of();
     private volatile Optional<DiskSurvey> last = Optional.empty();
     private volatile FreeSpace space = new FreeSpace(0, 0);
 
@@ -106,7 +115,7 @@ final class DiskGuard implements AlertSource {
         if (!space.isLow()) forgetIncidents();
         if (space.freeBytes() >= SURVEY_FACTOR * space.reserveBytes()) {
             last = Optional.empty();
-            suspect = Optional.empty();
+            suspects = Map.of();
             known.clear();
             inUse = Set.of();
             var _ = ownWrites.takeEnded();
@@ -152,29 +161,36 @@ final class DiskGuard implements AlertSource {
         readSpace();
         DiskSurvey survey = new DiskSurvey((freeBefore + space.freeBytes()) / 2, sizes, disk.writtenBytesByUid());
         last = Optional.of(survey);
-        known.retainAll(writers.keySet());
+        // The files of a stopped user stay in the surveys, so that the alert about low space still names them.
+        known.removeIf(it -> !writers.containsKey(it) && !(it.isInMyFiles() && incidents.containsKey(it.owner())));
         // If the next survey would end below the reserve, waiting for it would be too late.
         boolean isUrgent = space.isLow() || freeBefore - space.freeBytes() > space.spareBytes();
-        Optional<DiskSurvey.Cause> cause = earlier.flatMap(it -> survey.causeOfLossSince(it, ownBytes));
+        suspects = earlier.stream()
+                .flatMap(it -> survey.causesOfLossSince(it, ownBytes).stream())
+                .map(this::accumulate)
+                .collect(Collectors.toMap(Suspect::owner, it -> it));
         earlier.ifPresent(it -> ownWrites.spend(survey.growthInMyFilesSince(it), endedBefore));
-        suspect = cause.map(this::accumulate);
-        if (!isUrgent || cause.isEmpty() || suspect.filter(this::isToBlame).isEmpty()) return;
-        report(cause.get());
-        Place place = cause.get().place();
-        Message why = place.isInMyFiles() ? FILLING.then(DiskMonitor.DELETE_FILES) : FILLING;
-        if (stop(writers.getOrDefault(place, Set.of()), why)) stops.merge(place.owner(), 1, Integer::sum);
+        if (!isUrgent) return;
+        for (Suspect suspect :
+                suspects.values().stream().filter(this::isToBlame).toList()) {
+            report(suspect);
+            Place place = suspect.cause().place();
+            Message why = place.isInMyFiles() ? FILLING.then(DiskMonitor.DELETE_FILES) : FILLING;
+            if (stop(writers.getOrDefault(place, Set.of()), why)) stops.merge(place.owner(), 1, Integer::sum);
+        }
     }
 
     private Suspect accumulate(DiskSurvey.Cause cause) {
-        Owner owner = cause.place().owner();
-        long earlierBytes = suspect.filter(it -> it.owner().equals(owner))
-                .map(Suspect::bytes)
-                .orElse(0L);
-        return new Suspect(owner, earlierBytes + cause.bytes());
+        Suspect earlier = suspects.getOrDefault(cause.place().owner(), new Suspect(cause, 0, 0));
+        return new Suspect(cause, earlier.bytes() + cause.bytes(), earlier.surveys() + 1);
     }
 
     private boolean isToBlame(Suspect user) {
-        return user.bytes() >= space.reserveBytes() / MIN_SHARE_DIVISOR || stops.containsKey(user.owner());
+        if (!user.cause().isAlone() && (!space.isLow() || user.surveys() < MIN_JOINT_SURVEYS)) return false;
+        long reserve = space.reserveBytes();
+        // A user may take half of the reserve, unless that is more than the user leaves to the others.
+        long allowed = Math.clamp(space.freeBytes(), reserve / MIN_SHARE_DIVISOR, reserve / 2);
+        return user.bytes() >= allowed || stops.containsKey(user.owner());
     }
 
     /// @return whether any of the sessions had not been stopped before
@@ -211,9 +227,9 @@ final class DiskGuard implements AlertSource {
         }
     }
 
-    private void report(DiskSurvey.Cause cause) {
-        Place place = cause.place();
-        String size = Formatting.bytes(cause.bytes());
+    private void report(Suspect suspect) {
+        Place place = suspect.cause().place();
+        String size = Formatting.bytes(suspect.bytes());
         Alert alert = FILLED.with("user", place.owner(), "node", node, "directory", place.directory(), "size", size);
         if (incidents.put(place.owner(), new Incident(alert, time.instant())) == null)
             log.warn("a user is filling the disk user={} path={} growth={}", place.owner(), place.directory(), size);

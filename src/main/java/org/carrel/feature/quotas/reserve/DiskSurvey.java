@@ -1,8 +1,8 @@
 package org.carrel.feature.quotas.reserve;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.user.Owner;
 
@@ -15,9 +15,13 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes, Map<Integer, Long> wri
     /// Growth beyond this multiple of the loss was offset by deletions, and may have ended long ago.
     private static final int MAX_GROWTH_FACTOR = 4;
 
+    /// A larger group is probably a class that does what it was asked to do.
+    private static final int MAX_JOINT_CAUSES = 8;
+
     /// @param place the owner's directory that grew by the largest amount
     /// @param bytes the growth of that directory
-    record Cause(Place place, long bytes) {}
+    /// @param isAlone whether the owner explains more than half of the loss without the other causes
+    record Cause(Place place, long bytes, boolean isAlone) {}
 
     DiskSurvey {
         sizes = Map.copyOf(sizes);
@@ -50,11 +54,11 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes, Map<Integer, Long> wri
         return byOwner;
     }
 
-    /// Finds the owner whose growth explains more than half of the space that was lost since an earlier survey.
+    /// Finds the owners whose growth explains most of the space that was lost since an earlier survey.
     /// @param ownBytes how much Carrel itself may have written for each owner in the meantime
-    Optional<Cause> causeOfLossSince(DiskSurvey earlier, Map<Owner, Long> ownBytes) {
+    List<Cause> causesOfLossSince(DiskSurvey earlier, Map<Owner, Long> ownBytes) {
         long lostBytes = earlier.freeBytes() - freeBytes;
-        if (lostBytes < MIN_CHANGE_BYTES / 2) return Optional.empty();
+        if (lostBytes < MIN_CHANGE_BYTES / 2) return List.of();
         Map<Place, Long> byPlace = new HashMap<>();
         Map<Owner, Long> byOwner = new HashMap<>();
         sizes.forEach((place, bytes) -> {
@@ -66,14 +70,31 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes, Map<Integer, Long> wri
             byPlace.put(place, growth);
             byOwner.merge(place.owner(), growth, Long::sum);
         });
-        Optional<Owner> owner = byOwner.entrySet().stream()
-                .max(Map.Entry.comparingByValue())
-                .filter(it -> it.getValue() > lostBytes / 2 && it.getValue() <= lostBytes * MAX_GROWTH_FACTOR)
-                .map(Map.Entry::getKey);
-        return byPlace.entrySet().stream()
-                .filter(it -> owner.equals(Optional.of(it.getKey().owner())))
-                .max(Map.Entry.comparingByValue())
-                .map(it -> new Cause(it.getKey(), it.getValue()));
+        Map<Owner, Long> owners = fastest(byOwner, lostBytes);
+        Map<Owner, Cause> causes = new HashMap<>();
+        byPlace.forEach((place, growth) -> {
+            Long total = owners.get(place.owner());
+            if (total != null)
+                causes.merge(place.owner(), new Cause(place, growth, total > lostBytes / 2), DiskSurvey::larger);
+        });
+        return List.copyOf(causes.values());
+    }
+
+    /// Returns a few owners who grow at a similar speed and explain three quarters of the loss. Without such a
+    /// group, returns the owner who explains more than half.
+    private static Map<Owner, Long> fastest(Map<Owner, Long> growth, long lostBytes) {
+        long most = growth.values().stream().max(Long::compare).orElse(0L);
+        if (most > lostBytes * MAX_GROWTH_FACTOR) return Map.of();
+        Map<Owner, Long> group = new HashMap<>(growth);
+        group.values().removeIf(bytes -> bytes < most / 2);
+        long together = group.values().stream().mapToLong(Long::longValue).sum();
+        if (group.size() > MAX_JOINT_CAUSES || together <= lostBytes * 3 / 4)
+            group.values().removeIf(bytes -> bytes < most || bytes <= lostBytes / 2);
+        return group;
+    }
+
+    private static Cause larger(Cause one, Cause other) {
+        return one.bytes() >= other.bytes() ? one : other;
     }
 
     /// The counter of a uid drops when one of its sessions ends.

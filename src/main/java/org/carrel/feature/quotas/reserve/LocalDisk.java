@@ -81,9 +81,11 @@ final class LocalDisk implements GuardedDisk {
     }
 
     private void addShared(Map<Place, Set<SessionId>> places, Map<SessionId, Writer> writers) {
-        for (Writer writer : writers.values())
+        for (Writer writer : writers.values()) {
+            add(places, new Place.Deleted(writer.owner(), writer.uid()), writer);
             for (SharedTmp tmp : SharedTmp.values())
                 add(places, new Place.InSharedTmp(writer.owner(), tmp, writer.uid()), writer);
+        }
         if (folders.isEmpty()) return;
         for (var folder : folders.get().writers().entrySet()) {
             Optional<Path> directory = folders.get().directoryOf(folder.getKey());
@@ -134,10 +136,12 @@ final class LocalDisk implements GuardedDisk {
     @Override
     public Map<Place, Long> measure(List<Place> places) throws IOException, InterruptedException {
         Place first = places.getFirst();
-        if (first instanceof Place.Shared && !isCounted(first.directory())) return Map.of();
         return switch (first) {
             case Place.Home home -> Map.of(first, meter.measure(home.owner()).bytes());
             case Place.SessionTmp own -> Map.of(first, launcher.measureTemporaryFiles(own.session()));
+            case Place.Deleted _ ->
+                divide(launcher.measureDeletedFilesByUid((long) Files.getAttribute(directory(), "unix:dev")), places);
+            case Place.Shared shared when !isCounted(shared.directory()) -> Map.of();
             case Place.InSharedTmp shared -> divide(launcher.measureTmpByUid(shared.tmp()), places);
             case Place.InFolder shared -> divide(folders.orElseThrow().measureByUid(shared.folder()), places);
         };

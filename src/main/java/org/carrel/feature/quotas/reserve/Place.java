@@ -31,6 +31,14 @@ sealed interface Place {
         }
     }
 
+    /// The deleted files that are still open. They use space, but no directory lists them.
+    record Deleted(Owner owner, int uid) implements Shared {
+        @Override
+        public Path directory() {
+            return Path.of("/proc/*/fd");
+        }
+    }
+
     /// @param folder the owner under whose name the group folder is stored
     record InFolder(Owner owner, Path directory, Owner folder, int uid) implements Shared {}
 }

@@ -138,6 +138,51 @@ class DiskGuardTest {
     }
 
     @Test
+    void users_who_write_equally_fast_are_all_stopped() throws InterruptedException {
+        Place cleo = new Place.Home(new UserId("cleo"), Path.of("/homes/cleo"));
+        SessionId ofCleo = start(cleo, "c");
+        while (stopped.isEmpty() && free > 0) writeTogether(20, List.of(ADA, BEN, cleo));
+        assertThat(stopped).containsExactlyInAnyOrder(OF_ADA, OF_BEN, ofCleo);
+        assertThat(free).isGreaterThan(400);
+        assertThat(accusations()).hasSize(3);
+    }
+
+    @Test
+    void a_classmate_may_save_a_large_file_beside_a_runaway_session() throws InterruptedException {
+        write(ADA, 700);
+        sizes.put(BEN, 400L);
+        free -= 400;
+        write(ADA, 500);
+        assertThat(stopped).containsExactly(OF_ADA);
+    }
+
+    @Test
+    void a_whole_class_that_installs_packages_is_not_stopped() throws InterruptedException {
+        List<Place> homes = new ArrayList<>();
+        for (String letter : "c d e f g h i j k".split(" ", -1)) {
+            homes.add(new Place.Home(new UserId(letter), Path.of("/homes", letter)));
+            start(homes.getLast(), letter);
+        }
+        while (free > 100) writeTogether(10, homes);
+        assertThat(stopped).isEmpty();
+    }
+
+    @Test
+    void a_classmate_keeps_working_while_the_files_of_a_stopped_user_remain() throws InterruptedException {
+        write(ADA, 1500);
+        inUse.keySet().retainAll(Set.of(BEN));
+        for (int size : List.of(80, 70)) write(BEN, size);
+        assertThat(stopped).containsExactly(OF_ADA);
+        assertThat(guard.activeAlerts().toString()).contains("/homes/ada (ada, 1.5 GiB)");
+    }
+
+    @Test
+    void the_alert_gives_the_growth_in_all_surveys() throws InterruptedException {
+        for (int i = 0; i < 5; i++) write(ADA, 300);
+        assertThat(accusations()).singleElement().asString().contains("grew by 1.5 GiB");
+    }
+
+    @Test
     void files_from_before_a_session_do_not_count() throws InterruptedException {
         Place cleo = new Place.Home(new UserId("cleo"), Path.of("/homes/cleo"));
         sizes.put(cleo, 1600L);
@@ -342,6 +387,12 @@ class DiskGuardTest {
     private void write(Place place, long size) throws InterruptedException {
         sizes.merge(place, size, Long::sum);
         free -= size;
+        guard.check();
+    }
+
+    private void writeTogether(long size, List<Place> places) throws InterruptedException {
+        for (Place place : places) sizes.merge(place, size, Long::sum);
+        free -= size * places.size();
         guard.check();
     }
 
