@@ -67,7 +67,9 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
         List<OutgoingFile> files = scan(folder, limit, recipientsOf);
         List<Assignment> known = assignmentsKnownTo(folder.account(), course);
         PersonalFiles.Found found = personalFiles.find(
-                known, files.stream().flatMap(it -> it.contents().stream()).collect(Collectors.toSet()));
+                course,
+                known,
+                files.stream().flatMap(it -> it.contents().stream()).collect(Collectors.toSet()));
         Set<String> names = studentNames(course, known);
         List<OutgoingFile> personal = new ArrayList<>();
         boolean hasOnlyOwnFiles = true;

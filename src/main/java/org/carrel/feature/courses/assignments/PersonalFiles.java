@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.zip.ZipInputStream;
@@ -37,8 +39,12 @@ final class PersonalFiles {
     record Found(Map<Long, Set<AccountId>> owners, List<CourseFile> unread, List<CourseFile> pending) {}
 
     /// An archive or a folder of feedback, which has a part for each student.
+    /// @param time when the collection was due, or when the feedback was returned
     private record Source(
-            CourseFile file, AssignmentHashes.Reader reader, Function<String, List<AccountId>> ownersOf) {}
+            CourseFile file,
+            Instant time,
+            AssignmentHashes.Reader reader,
+            Function<String, List<AccountId>> ownersOf) {}
 
     private final CourseStorage storage;
     private final BaselineReader baselines;
@@ -53,12 +59,13 @@ final class PersonalFiles {
     }
 
     /// Looks for the contents in these assignments.
-    Found find(List<Assignment> assignments, Set<Long> contents) {
-        return find(assignments, contents, new TimeBudget(TIMEOUT));
+    /// @param target the course whose students would get the contents
+    Found find(String target, List<Assignment> assignments, Set<Long> contents) {
+        return find(target, assignments, contents, new TimeBudget(TIMEOUT));
     }
 
     /// @param budget how long to wait for the archives and feedback that have not been read before
-    Found find(List<Assignment> assignments, Set<Long> contents, TimeBudget budget) {
+    Found find(String target, List<Assignment> assignments, Set<Long> contents, TimeBudget budget) {
         limitCache(assignments);
         TimeBudget savedBudget = new TimeBudget(SAVED_HASHES_TIMEOUT);
         // If slow archives used up this time too, the files of a handout would count as personal.
@@ -70,13 +77,15 @@ final class PersonalFiles {
                 .collect(Collectors.groupingBy(Assignment::course))
                 .values()) {
             Map<Long, Set<AccountId>> inCourse = new HashMap<>();
+            Map<Long, Instant> firstSeen = new HashMap<>();
             for (Assignment assignment : course) {
                 List<Source> sources = sourcesOf(assignment);
                 if (sources.isEmpty()) continue;
                 AssignmentHashes hashes = load(assignment, savedBudget);
                 for (Source source : sources)
                     try {
-                        addMatches(source, hashes.hashesOf(source.file(), source.reader(), budget), contents, inCourse);
+                        Map<String, long[]> parts = hashes.hashesOf(source.file(), source.reader(), budget);
+                        addMatches(source, parts, contents, inCourse, firstSeen);
                     } catch (CourseStorage.Missing _) {
                         // A file that is lost for good must not stop every later handout.
                     } catch (AssignmentHashes.StillReading _) {
@@ -86,32 +95,51 @@ final class PersonalFiles {
                     }
                 hashes.save(savedBudget);
             }
-            for (Assignment assignment : course) removeHandedOut(assignment, inCourse.keySet(), handoutBudget);
+            // A handout that is newer than the work was confirmed for its own course only.
+            BiPredicate<Long, Instant> isOriginal =
+                    (content, created) -> !created.isAfter(firstSeen.getOrDefault(content, Instant.MIN));
+            for (Assignment assignment : course)
+                removeHandedOut(assignment, inCourse.keySet(), isOriginal, handoutBudget);
             inCourse.forEach((content, students) ->
                     owners.computeIfAbsent(content, _ -> new HashSet<>()).addAll(students));
         }
+        for (Assignment assignment : assignments)
+            if (assignment.course().equals(target))
+                removeHandedOut(assignment, owners.keySet(), (_, _) -> true, handoutBudget);
         return new Found(owners, unread, pending);
     }
 
     private static void addMatches(
-            Source source, Map<String, long[]> parts, Set<Long> contents, Map<Long, Set<AccountId>> owners) {
+            Source source,
+            Map<String, long[]> parts,
+            Set<Long> contents,
+            Map<Long, Set<AccountId>> owners,
+            Map<Long, Instant> firstSeen) {
         parts.forEach((part, hashes) -> {
-            for (long hash : hashes)
-                if (hash != EMPTY_FILE && contents.contains(hash))
-                    owners.computeIfAbsent(hash, _ -> new HashSet<>())
-                            .addAll(source.ownersOf().apply(part));
+            for (long hash : hashes) {
+                if (hash == EMPTY_FILE || !contents.contains(hash)) continue;
+                owners.computeIfAbsent(hash, _ -> new HashSet<>())
+                        .addAll(source.ownersOf().apply(part));
+                firstSeen.merge(hash, source.time(), (a, b) -> a.isBefore(b) ? a : b);
+            }
         });
     }
 
     /// The whole class has the handout and its corrections, so a student's copy of them is not personal.
-    private void removeHandedOut(Assignment assignment, Set<Long> contents, TimeBudget budget) {
-        List<CourseFile> folders = new ArrayList<>(List.of(CourseFile.handout(assignment.definition())));
-        storage.store().correctionsOf(assignment).forEach(it -> folders.add(CourseFile.supplement(assignment, it)));
-        for (CourseFile folder : folders) {
+    /// @param isExempt gets a content, and the time when the handout or correction with that content was created
+    private void removeHandedOut(
+            Assignment assignment, Set<Long> contents, BiPredicate<Long, Instant> isExempt, TimeBudget budget) {
+        Assignment.Definition definition = assignment.definition();
+        List<Map.Entry<CourseFile, Instant>> folders = new ArrayList<>();
+        folders.add(Map.entry(CourseFile.handout(definition), definition.created()));
+        for (Supplement correction : storage.store().correctionsOf(assignment))
+            folders.add(Map.entry(CourseFile.supplement(assignment, correction), correction.created()));
+        for (Map.Entry<CourseFile, Instant> folder : folders) {
             if (contents.isEmpty()) return;
             try {
-                Map<String, Long> handedOut = budget.run(() -> baselines.hashesOf(folder));
-                handedOut.values().forEach(contents::remove);
+                Map<String, Long> handedOut = budget.run(() -> baselines.hashesOf(folder.getKey()));
+                for (Long content : handedOut.values())
+                    if (isExempt.test(content, folder.getValue())) contents.remove(content);
             } catch (IOException _) {
                 // The copies then count as personal, and the staff can confirm them.
             }
@@ -124,14 +152,18 @@ final class PersonalFiles {
             WorkCollection collection = entry.value();
             if (!collection.hasArchive()) continue;
             CourseFile archive = CourseFile.archive(assignment, collection);
-            sources.add(new Source(archive, this::readArchive, name -> authorsOf(assignment, collection, name)));
+            sources.add(new Source(
+                    archive, collection.due(), this::readArchive, name -> authorsOf(assignment, collection, name)));
         }
         for (Supplement feedback : storage.store().supplementsOf(assignment)) {
             if (feedback.corrects()) continue;
             CourseFile folder = CourseFile.supplement(assignment, feedback);
             boolean hasSubfolders = !feedback.recipients().containsValue("");
-            sources.add(
-                    new Source(folder, place -> readFeedback(place, hasSubfolders), name -> readersOf(feedback, name)));
+            sources.add(new Source(
+                    folder,
+                    feedback.created(),
+                    place -> readFeedback(place, hasSubfolders),
+                    name -> readersOf(feedback, name)));
         }
         return sources;
     }

@@ -92,6 +92,19 @@ class DisclosureGuardTest extends AssignmentSteps {
     }
 
     @Test
+    void work_that_was_confirmed_in_one_course_needs_confirmation_in_another() throws Exception {
+        files.put("lea/next/a", "solved");
+        files.put("lea/next/sheet", "task");
+        String code = refusalOf(CourseFile.Kind.HANDOUT, "next").path("code").asText();
+        assertThat(send(CourseFile.Kind.HANDOUT, "next", code).status()).isEqualTo(201);
+        assertThat(send(CourseFile.Kind.HANDOUT, "next", "").status()).isEqualTo(201);
+        Answer.Whole answer = post(LIST.replace("stats", "other"), Map.of("name", "Example", "folder", "next"));
+        assertThat(answer.status()).isEqualTo(400);
+        JsonNode refusal = RestApiFixture.body(answer).at("/detailMessage/values");
+        assertThat(refusal.path("files").asText()).isEqualTo("a");
+    }
+
+    @Test
     void a_code_does_not_confirm_a_file_that_was_added_later() throws Exception {
         files.put("lea/next/a", "solved");
         String code = refusalOf(CourseFile.Kind.HANDOUT, "next").path("code").asText();
@@ -176,12 +189,12 @@ class DisclosureGuardTest extends AssignmentSteps {
         files.archiveGate = new CountDownLatch(1);
         files.archiveReads.set(0);
         for (int attempt = 0; attempt < 2; attempt++) {
-            PersonalFiles.Found early = personal.find(all, Set.of(hash), new TimeBudget(Duration.ZERO));
+            PersonalFiles.Found early = personal.find("stats", all, Set.of(hash), new TimeBudget(Duration.ZERO));
             assertThat(early.pending()).anyMatch(it -> !it.isFolder());
             assertThat(early.unread()).isEmpty();
         }
         files.archiveGate.countDown();
-        PersonalFiles.Found later = personal.find(all, Set.of(hash));
+        PersonalFiles.Found later = personal.find("stats", all, Set.of(hash));
         assertThat(later.pending()).isEmpty();
         assertThat(later.owners()).containsEntry(hash, Set.of(AssignmentFixture.account("s1")));
         assertThat(files.archiveReads).hasValue(1);
@@ -232,7 +245,7 @@ class DisclosureGuardTest extends AssignmentSteps {
         long hash = Fingerprint.hash(new ByteArrayInputStream(content.getBytes(StandardCharsets.UTF_8)));
         CourseStorage storage = course.first.storage;
         return new PersonalFiles(storage, new BaselineReader(storage))
-                .find(storage.store().all().toList(), Set.of(hash))
+                .find("stats", storage.store().all().toList(), Set.of(hash))
                 .owners()
                 .getOrDefault(hash, Set.of());
     }
