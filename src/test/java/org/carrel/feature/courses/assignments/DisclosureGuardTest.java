@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.user.AccountId;
+import org.carrel.support.TarGz;
 import org.carrel.support.TestRequest;
 import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,16 @@ class DisclosureGuardTest extends AssignmentSteps {
         Answer.Whole answer = post(LIST.replace("stats", "other"), Map.of("name", "Example", "folder", "next"));
         assertThat(answer.status()).isEqualTo(400);
         JsonNode refusal = RestApiFixture.body(answer).at("/detailMessage/values");
+        assertThat(refusal.path("files").asText()).isEqualTo("a");
+    }
+
+    @Test
+    void work_in_a_tar_gz_file_needs_confirmation_but_a_damaged_file_does_not() throws Exception {
+        byte[] packed = new TarGz().file("x", "new").file("y", "solved").bytes();
+        files.stored.put("lea/next/a", packed);
+        files.stored.put("lea/next/damaged", Arrays.copyOf(packed, 20));
+        files.stored.put("lea/next/new", new TarGz().file("x", "new").bytes());
+        JsonNode refusal = refusalOf(CourseFile.Kind.HANDOUT, "next");
         assertThat(refusal.path("files").asText()).isEqualTo("a");
     }
 
