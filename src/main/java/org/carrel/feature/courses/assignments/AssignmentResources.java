@@ -17,12 +17,14 @@ import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.carrel.base.RandomBytes;
+import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.CourseAction;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
+import org.carrel.feature.courses.assignments.DisclosureGuard.Confirmed;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.jspecify.annotations.Nullable;
@@ -132,11 +134,13 @@ record AssignmentResources(
         var definition = Assignment.Definition.of(
                 unusedId(), course, storage.rosters().titleOf(course).orElse(""), name, author, time.instant());
         String path = Objects.requireNonNullElse(request.folder(), "");
-        AssignmentRequests.saveFolder(call, () -> folders.saveHandout(definition, path, request.confirm()));
+        Confirmed confirmed =
+                AssignmentRequests.saveFolder(call, () -> folders.saveHandout(definition, path, request.confirm()));
         Assignment assignment = Assignment.of(definition, request.deadline(), requests.node());
-        return respond(
-                201,
-                start == null ? save(call, "hand-out", assignment, (it, _) -> it) : schedule(call, assignment, start));
+        if (start != null) return respond(201, schedule(call, assignment, start, confirmed));
+        AssignmentRequests.save(() -> store.change(assignment, (it, _) -> it));
+        requests.audit().note(confirmed.addTo(auditEntry(call, "hand-out", assignment)));
+        return respond(201, store.find(assignment.id()).orElse(assignment));
     }
 
     private Answer setStart(ApiCall call) throws IOException {
@@ -151,13 +155,14 @@ record AssignmentResources(
                     start,
                     assignment.deadline().value().time(),
                     assignment.definition().created());
-        return respond(200, schedule(call, assignment, Objects.requireNonNullElse(start, time.instant())));
+        Instant newStart = Objects.requireNonNullElse(start, time.instant());
+        return respond(200, schedule(call, assignment, newStart, Confirmed.NOTHING));
     }
 
-    private Assignment schedule(ApiCall call, Assignment assignment, Instant start) {
+    private Assignment schedule(ApiCall call, Assignment assignment, Instant start, Confirmed confirmed) {
         AssignmentRequests.save(() -> store.schedule(assignment, start));
-        requests.audit()
-                .note(requests.auditEntry(call, "schedule-handout", assignment).with("start", start));
+        Audit.Entry entry = requests.auditEntry(call, "schedule-handout", assignment);
+        requests.audit().note(confirmed.addTo(entry.with("start", start)));
         return assignment;
     }
 
@@ -258,10 +263,11 @@ record AssignmentResources(
     }
 
     private void recordAudit(ApiCall call, String action, Assignment assignment) {
-        requests.audit()
-                .note(requests.auditEntry(call, action, assignment)
-                        .with(
-                                "deadline",
-                                Objects.toString(assignment.deadline().value().time(), "")));
+        requests.audit().note(auditEntry(call, action, assignment));
+    }
+
+    private Audit.Entry auditEntry(ApiCall call, String action, Assignment assignment) {
+        return requests.auditEntry(call, action, assignment)
+                .with("deadline", Objects.toString(assignment.deadline().value().time(), ""));
     }
 }

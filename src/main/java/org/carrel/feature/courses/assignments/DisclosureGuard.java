@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Digests;
+import org.carrel.base.audit.Audit;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
@@ -54,10 +55,22 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
         }
     }
 
+    /// What the staff member has confirmed. Both numbers are 0 if the files needed no confirmation.
+    /// @param files how many files seem to be personal
+    /// @param uncompared how many archives and folders of feedback were not compared
+    record Confirmed(int files, int uncompared) {
+        static final Confirmed NOTHING = new Confirmed(0, 0);
+
+        Audit.Entry addTo(Audit.Entry entry) {
+            Audit.Entry result = files == 0 ? entry : entry.with("confirmed-files", files);
+            return uncompared == 0 ? result : result.with("confirmed-uncompared", uncompared);
+        }
+    }
+
     /// @param folder the files, in their author's home
     /// @param recipientsOf returns who gets the file with this path, or empty if the file is not sent
     /// @param confirmation the code of an earlier refusal
-    void check(
+    Confirmed check(
             String course,
             FilePlace folder,
             FolderLimit limit,
@@ -83,7 +96,10 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
         // The second code is given out after the first, and confirms no match that is found later.
         String listedCode = codeOf(contentsOf(personal));
         String uncomparedCode = codeOf(contentsOf(personal) + contentsOf(files));
-        if (hasOnlyOwnFiles || uncomparedCode.equals(confirmation)) return;
+        if (hasOnlyOwnFiles) return Confirmed.NOTHING;
+        int uncompared = found.unread().size() + found.pending().size();
+        Confirmed confirmed = new Confirmed(personal.size(), uncompared);
+        if (uncomparedCode.equals(confirmation)) return confirmed;
         if (!personal.isEmpty() && !listedCode.equals(confirmation))
             throw new Unconfirmed(400, describe(personal, listedCode));
         if (!found.unread().isEmpty())
@@ -104,6 +120,7 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
                                     + " again in a few minutes, or confirm the files with the code {code}",
                             found.pending().getFirst().path().value(),
                             uncomparedCode));
+        return confirmed;
     }
 
     private List<OutgoingFile> scan(

@@ -15,6 +15,7 @@ import org.carrel.domain.Require;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
+import org.carrel.feature.courses.assignments.DisclosureGuard.Confirmed;
 import org.carrel.feature.courses.assignments.DisclosureGuard.Recipients;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileSource;
@@ -39,17 +40,20 @@ record StaffFolders(
     /// @param hashes the hash of each file's content, by path
     private record Source(FilePlace place, boolean isFile, Map<String, Long> hashes, List<String> leftOut) {}
 
-    CourseFile saveHandout(Assignment.Definition assignment, String typedPath, @Nullable String confirmation)
+    record Saved(Supplement supplement, Confirmed confirmed) {}
+
+    Confirmed saveHandout(Assignment.Definition assignment, String typedPath, @Nullable String confirmation)
             throws IOException, InterruptedException {
         CourseFile handout = CourseFile.handout(assignment);
         Source source = read(assignment, assignment.author(), typedPath, FolderLimit.HANDOUT);
-        guard.check(assignment.course(), source.place(), FolderLimit.HANDOUT, _ -> WHOLE_CLASS, confirmation);
+        Confirmed confirmed =
+                guard.check(assignment.course(), source.place(), FolderLimit.HANDOUT, _ -> WHOLE_CLASS, confirmation);
         save(source, handout);
-        return handout;
+        return confirmed;
     }
 
     /// Saves the files that are new or differ from the handout.
-    Supplement saveCorrection(Assignment assignment, AccountId author, String typedPath, @Nullable String confirmation)
+    Saved saveCorrection(Assignment assignment, AccountId author, String typedPath, @Nullable String confirmation)
             throws IOException, InterruptedException {
         Require.require(
                 storage.store().correctionsOf(assignment).size() < MAX_CORRECTIONS,
@@ -69,7 +73,7 @@ record StaffFolders(
         Supplement correction = Supplement.of(assignment, author, time.instant(), Map.of(), names);
         // This refuses a name that would be too long with its label.
         changed.values().forEach(it -> correction.correctedName(it.value()));
-        guard.check(
+        Confirmed confirmed = guard.check(
                 assignment.course(),
                 source.place(),
                 FolderLimit.HANDOUT,
@@ -78,7 +82,7 @@ record StaffFolders(
         CourseFile file = CourseFile.supplement(assignment, correction);
         source.place().copyFiles(storage.homes().files(), changed, author, file.path());
         copyToStorage(source.leftOut(), file);
-        return correction;
+        return new Saved(correction, confirmed);
     }
 
     /// Matches `week1/data/a.csv` with `data/a.csv`. This does not guess, because a correction cannot be withdrawn.
@@ -98,7 +102,7 @@ record StaffFolders(
     }
 
     /// @param hasSubfolders whether each student gets only the subfolder that has their user name
-    Supplement saveFeedback(
+    Saved saveFeedback(
             Assignment assignment,
             AccountId author,
             String typedPath,
@@ -138,7 +142,7 @@ record StaffFolders(
                 hasSubfolders
                         ? Message.of("work.no-subfolders", "no subfolder with files has the user name of a student")
                         : Message.of("work.no-feedback", "there are no files to return, or no students"));
-        guard.check(
+        Confirmed confirmed = guard.check(
                 assignment.course(),
                 source.place(),
                 FolderLimit.FEEDBACK,
@@ -146,7 +150,7 @@ record StaffFolders(
                 confirmation);
         Supplement feedback = Supplement.of(assignment, author, time.instant(), recipients, List.of());
         save(source, CourseFile.supplement(assignment, feedback));
-        return feedback;
+        return new Saved(feedback, confirmed);
     }
 
     private static boolean isNamesake(AccountId other, CourseMember student) {

@@ -52,7 +52,7 @@ record SupplementResources(AssignmentRequests requests, StaffFolders folders) {
         AccountId author = requests.requireStaffAccount(call, assignment.course());
         CorrectionRequest request = call.body(CorrectionRequest.class);
         String path = Objects.requireNonNullElse(request.folder(), "");
-        Supplement correction = AssignmentRequests.saveFolder(
+        StaffFolders.Saved correction = AssignmentRequests.saveFolder(
                 call, () -> folders.saveCorrection(assignment, author, path, request.confirm()));
         return send(
                 assignment,
@@ -71,7 +71,7 @@ record SupplementResources(AssignmentRequests requests, StaffFolders folders) {
                 : List.of(requests.requireStudent(call, assignment, call.parseUser(user)));
         String path = Objects.requireNonNullElse(request.folder(), "");
         boolean hasSubfolders = Objects.requireNonNullElse(request.subfolders(), false);
-        Supplement feedback = AssignmentRequests.saveFolder(
+        StaffFolders.Saved feedback = AssignmentRequests.saveFolder(
                 call, () -> folders.saveFeedback(assignment, author, path, students, hasSubfolders, request.confirm()));
         Audit.Entry entry = requests.auditEntry(call, "return-feedback", assignment);
         return send(
@@ -81,9 +81,11 @@ record SupplementResources(AssignmentRequests requests, StaffFolders folders) {
                 user == null ? entry : entry.with("user", students.getFirst().user()));
     }
 
-    private Answer send(Assignment assignment, Supplement supplement, List<CourseMember> students, Audit.Entry entry) {
+    private Answer send(
+            Assignment assignment, StaffFolders.Saved saved, List<CourseMember> students, Audit.Entry entry) {
+        Supplement supplement = saved.supplement();
         requests.saveAndClaim(assignment, () -> requests.store().add(assignment, supplement));
-        requests.audit().note(entry);
+        requests.audit().note(saved.confirmed().addTo(entry));
         List<String> skipped = students.stream()
                 .filter(it -> !supplement.goesTo(it.account()))
                 .map(it -> it.user().value())

@@ -81,6 +81,7 @@ class DisclosureGuardTest extends AssignmentSteps {
         JsonNode refusal = refusalOf(kind, "next");
         assertThat(refusal.path("files").asText()).isEqualTo("a, b, c, d, e");
         assertThat(send(kind, "next", refusal.path("code").asText()).status()).isIn(201, 202);
+        assertThat(api.audited.getLast().more()).containsEntry("confirmed-files", "5");
     }
 
     @Test
@@ -91,6 +92,7 @@ class DisclosureGuardTest extends AssignmentSteps {
                 .doesNotContain("handout/");
         assertThat(send(CourseFile.Kind.HANDOUT, teaching + "handout", "").status())
                 .isEqualTo(201);
+        assertThat(api.audited.getLast().more()).doesNotContainKeys("confirmed-files", "confirmed-uncompared");
     }
 
     @Test
@@ -145,6 +147,7 @@ class DisclosureGuardTest extends AssignmentSteps {
                 RestApiFixture.body(answer).at("/detailMessage/values/code").asText();
         files.moving.add("course");
         assertThat(send(CourseFile.Kind.HANDOUT, "next", code).status()).isEqualTo(201);
+        assertThat(api.audited.getLast().more()).containsKey("confirmed-uncompared");
     }
 
     @Test
