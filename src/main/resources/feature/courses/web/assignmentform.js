@@ -85,16 +85,26 @@ function ask(title, verb, fields, save) {
     } catch (error) {
       const { message, word, cause } = /** @type {Info} */ (error);
       problem.textContent = message;
-      confirmation.replaceChildren(word === "unconfirmed-files" ? confirmBox(cause.values.code) : "");
+      confirmation.replaceChildren(word === "unconfirmed-files" ? confirmBox(cause.values) : "");
       submit.disabled = false;
       submit.focus();
     }
   }
 }
 
-/** @param {string} code identifies the files that the server has refused */
-function confirmBox(code) {
-  return h("label.check", {}, h("input", { type: "checkbox", name: "confirm", value: code }), t("work.confirm-files"));
+/** @param {Info} refusal has no matches if the server could not compare the files, or runs an older version */
+function confirmBox({ code, count, matches }) {
+  const listed = JSON.parse(matches ?? "[]");
+  const unlisted = Number(count ?? 0) - listed.length;
+  const label = unlisted > 0 ? n("work.confirm-all", Number(count)) : t("work.confirm-files");
+  const list = listed.length > 0 && h("ul", { tabindex: 0, "aria-label": t("work.matches") }, listed.map(matchItem));
+  const checkbox = h("input", { type: "checkbox", name: "confirm", value: code });
+  return h("div.matches", {}, list, unlisted > 0 && h("p", {}, n("work.unlisted", unlisted)), h("label.check", {}, checkbox, label));
+}
+
+/** @param {Info} match */
+function matchItem({ path, reason, users = [] }) {
+  return h("li", {}, h("p", {}, path), h("p.hint", {}, t(`work.match.${reason}`, { names: users.map(userName).join(", ") })));
 }
 
 /** @param {string} local */

@@ -122,6 +122,8 @@ class AssignmentScenarioTest {
                     .orElseThrow();
             checkLinkedFolderIsNotCollected(
                     lecturer, home(nodeOf(linking), linking).resolve(folder));
+            upload(surviving, "ada", "example/<b>.R", "42");
+            checkWorkNeedsConfirmation(lecturer, user);
             assertThat(errors).isEmpty();
         }
     }
@@ -197,6 +199,20 @@ class AssignmentScenarioTest {
         Files.createSymbolicLink(folder, Path.of("private"));
         press(page, "Collect now");
         awaitText(page, "Collected from " + (STUDENTS - 1) + " students");
+    }
+
+    private static void checkWorkNeedsConfirmation(Page page, String author) throws IOException {
+        press(page, "Hand out a folder");
+        page.fill("#assignment-name", "Example");
+        page.fill("#assignment-folder", "example");
+        page.keyboard().press("Enter");
+        awaitText(page, "1 in total");
+        assertThat(page.locator("dialog li p"))
+                .hasText(new String[] {"<b>.R", "Identical to work or feedback of " + author});
+        assertUsable(page, "confirmation");
+        page.getByLabel("I have checked these files").check();
+        page.locator("dialog button.primary").press("Enter");
+        page.locator(".assignment h3:text-is('Example')").waitFor();
     }
 
     static String text(ZipFile zip, String name) throws IOException {

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Digests;
 import org.carrel.base.audit.Audit;
-import org.carrel.domain.Excerpts;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// Keeps one student's work and feedback from the other students. Nothing that students have received can be
 /// withdrawn, so every handout, correction and feedback passes this check first (ADR 137).
 record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
-    private static final int MAX_LISTED_FILES = 30;
-    private static final int MAX_LISTED_LENGTH = 120;
     private static final int CODE_BYTES = 6;
 
     /// The students who get a file.
@@ -85,13 +83,17 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
                 files.stream().flatMap(it -> it.contents().stream()).collect(Collectors.toSet()));
         Set<String> names = studentNames(course, known);
         List<OutgoingFile> personal = new ArrayList<>();
+        List<PersonalMatch> matches = new ArrayList<>();
         boolean hasOnlyOwnFiles = true;
         for (OutgoingFile file : files) {
             Recipients recipients = recipientsOf.apply(file.path()).orElseThrow();
             // Work can always return to its author, whatever it contains.
             if (belongsTo(recipients, found.owners().getOrDefault(file.hash(), Set.of()))) continue;
             hasOnlyOwnFiles = false;
-            if (discloses(file, folder, recipients, found.owners(), names)) personal.add(file);
+            Optional<PersonalMatch> match = matchOf(file, folder, recipients, found.owners(), names);
+            if (match.isEmpty()) continue;
+            personal.add(file);
+            matches.add(match.get());
         }
         // The second code is given out after the first, and confirms no match that is found later.
         String listedCode = codeOf(contentsOf(personal));
@@ -101,7 +103,7 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
         Confirmed confirmed = new Confirmed(personal.size(), uncompared);
         if (uncomparedCode.equals(confirmation)) return confirmed;
         if (!personal.isEmpty() && !listedCode.equals(confirmation))
-            throw new Unconfirmed(400, describe(personal, listedCode));
+            throw new Unconfirmed(400, PersonalMatch.describe(matches, listedCode));
         if (!found.unread().isEmpty())
             throw new Unconfirmed(
                     409,
@@ -173,20 +175,30 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
         return names;
     }
 
-    private static boolean discloses(
+    private static Optional<PersonalMatch> matchOf(
             OutgoingFile file,
             FilePlace folder,
             Recipients recipients,
             Map<Long, Set<AccountId>> owners,
             Set<String> studentNames) {
-        if (file.hasSummary()) return true;
+        if (file.hasSummary()) return Optional.of(PersonalMatch.of(file, "summary", List.of()));
+        boolean isPersonal = false;
+        Set<String> users = new TreeSet<>();
         for (long content : file.contents()) {
             Set<AccountId> students = owners.get(content);
-            if (students != null && !belongsTo(recipients, students)) return true;
+            if (students == null || belongsTo(recipients, students)) continue;
+            isPersonal = true;
+            students.forEach(it -> users.add(it.originalName().externalName()));
+        }
+        if (isPersonal) {
+            String reason = owners.containsKey(file.hash()) ? "identical" : "contains";
+            return Optional.of(PersonalMatch.of(file, users.isEmpty() ? "unassigned" : reason, List.copyOf(users)));
         }
         // Marked work matches nothing until it has been returned, so only its folder's name can reveal it.
         return Stream.of((folder.path().value() + "/" + file.path()).split("/"))
-                .anyMatch(name -> studentNames.contains(name) && !isOnlyFor(name, recipients));
+                .filter(name -> studentNames.contains(name) && !isOnlyFor(name, recipients))
+                .findFirst()
+                .map(name -> PersonalMatch.of(file, "folder", List.of(name)));
     }
 
     private static boolean belongsTo(Recipients recipients, Set<AccountId> owners) {
@@ -209,20 +221,5 @@ record DisclosureGuard(CourseStorage storage, PersonalFiles personalFiles) {
         files.forEach(
                 it -> contents.put(it.path(), it.contents().stream().sorted().toList()));
         return contents.toString();
-    }
-
-    private static Message describe(List<OutgoingFile> files, String code) {
-        String listed = files.stream()
-                .map(it -> Excerpts.printable(it.path(), MAX_LISTED_LENGTH))
-                .sorted()
-                .limit(MAX_LISTED_FILES)
-                .collect(Collectors.joining(", ", "", files.size() > MAX_LISTED_FILES ? ", …" : ""));
-        return Message.of(
-                "work.personal-files",
-                "students would get files that seem to be another student's work or feedback ({count}): {files};"
-                        + " remove these files, or confirm them with the code {code}",
-                files.size(),
-                listed,
-                code);
     }
 }

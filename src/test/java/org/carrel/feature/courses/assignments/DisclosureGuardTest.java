@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
+import org.carrel.base.json.Json;
 import org.carrel.domain.user.AccountId;
 import org.carrel.support.TarGz;
 import org.carrel.support.TestRequest;
@@ -116,6 +117,21 @@ class DisclosureGuardTest extends AssignmentSteps {
         files.stored.put("lea/next/new", new TarGz().file("x", "new").bytes());
         JsonNode refusal = refusalOf(CourseFile.Kind.HANDOUT, "next");
         assertThat(refusal.path("files").asText()).isEqualTo("a");
+    }
+
+    @Test
+    void a_refusal_gives_the_reason_for_each_file() throws Exception {
+        files.put("lea/next/a", "solved");
+        files.stored.put("lea/next/b", zipOf("failed"));
+        files.put("lea/next/c", Objects.requireNonNull(archive().get("summary.csv")));
+        files.put("lea/next/s2/marks", "new");
+        List<PersonalMatch> expected = List.of(
+                new PersonalMatch("a", "identical", List.of("s1")),
+                new PersonalMatch("b", "contains", List.of("s1")),
+                new PersonalMatch("c", "summary", List.of()),
+                new PersonalMatch("s2/marks", "folder", List.of("s2")));
+        JsonNode refusal = refusalOf(CourseFile.Kind.HANDOUT, "next");
+        assertThat(refusal.path("matches").asText()).isEqualTo(Json.text(expected));
     }
 
     @Test
