@@ -41,8 +41,10 @@ record DivergedCopyReceiver(
         NodeName origin = offer.label().transfer().map(Transfer::from).orElse(sender);
         Optional<String> folder = additions.add(
                 user, () -> files.receiveIntoFolder(user, folderName(origin, time.instant()), bytesPerSecond, in, out));
+        // A hand-over is no conflict, so neither the user nor the administrators get the notice of one.
+        Optional<String> conflict = offer.isHandOver() ? Optional.empty() : folder;
         list.recordReturn(
-                user, sender, folder.map(name -> new ReplicaService.Returned(user, origin, time.instant(), name)));
+                user, sender, conflict.map(name -> new ReplicaService.Returned(user, origin, time.instant(), name)));
         log.info(
                 "received the files from a user's previous home directory user={} from={} files_differ={}",
                 user,

@@ -50,6 +50,10 @@ record HomeOwners(Accounts accounts) {
         return copy.user() instanceof UserId name && labeled.isPresent() && !accounts.isAccountOf(name, labeled.get());
     }
 
+    boolean isOfRemovedUser(HomeLabel label) {
+        return label.account().filter(accounts::isRemoved).isPresent();
+    }
+
     /// Returns the user who should get back a directory that Carrel has set aside, if there is such a user.
     Optional<Owner> recipientOf(StoredCopy held) {
         if (held.user().hasPersistentHome() && owns(held.user(), held.label())) return Optional.of(held.user());

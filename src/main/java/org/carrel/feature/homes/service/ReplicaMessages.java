@@ -125,15 +125,16 @@ public final class ReplicaMessages {
 
     /// @param rest the value of `Offer.isReturn`
     /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message
+    /// @param handOver the value of `Offer.isHandOver`. Carrel 0.17.0 neither sends nor reads it
     public record Receive(
-            String user, boolean rest, @Nullable String label) {
+            String user, boolean rest, @Nullable String label, boolean handOver) {
         static Receive of(ReplicaService.Offer offer) {
             return new Receive(
-                    offer.user().value(), offer.isReturn(), offer.label().text());
+                    offer.user().value(), offer.isReturn(), offer.label().text(), offer.isHandOver());
         }
 
         public ReplicaService.Offer offer() {
-            return new ReplicaService.Offer(Owner.parse(user), labelOf(label), rest);
+            return new ReplicaService.Offer(Owner.parse(user), labelOf(label), rest, handOver);
         }
     }
 

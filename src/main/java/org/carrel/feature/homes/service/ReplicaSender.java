@@ -26,9 +26,9 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
     }
 
     /// Sends a set-aside directory to its owner's current home directory. Blocks until all files have arrived.
-    void sendBack(StoredCopy held, Owner owner, HomeLabel offered, ReplicaService to)
+    void sendBack(StoredCopy held, Owner owner, HomeLabel offered, boolean isHandOver, ReplicaService to)
             throws IOException, InterruptedException {
-        transfer(held, new Offer(owner, offered, true), to);
+        transfer(held, new Offer(owner, offered, true, isHandOver), to);
     }
 
     private void transfer(StoredCopy copy, Offer offer, ReplicaService to) throws IOException, InterruptedException {

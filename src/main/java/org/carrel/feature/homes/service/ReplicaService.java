@@ -68,7 +68,12 @@ public interface ReplicaService {
     /// @param label `HomeLabel.NONE` if the sender runs an earlier Carrel version
     /// @param isReturn if false, the files update the replica. If true, the files that differ go into a new folder
     ///     in the user's home directory
-    record Offer(Owner user, HomeLabel label, boolean isReturn) {}
+    /// @param isHandOver whether the returned files are those of a removed user
+    record Offer(Owner user, HomeLabel label, boolean isReturn, boolean isHandOver) {
+        public Offer(Owner user, HomeLabel label, boolean isReturn) {
+            this(user, label, isReturn, false);
+        }
+    }
 
     /// Starts a transfer. The transfer is canceled if the sender makes no call for a minute.
     /// @param from the caller, according to its certificate

@@ -244,7 +244,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
     void sendBack(StoredCopy held, Owner owner, NodeName home) throws IOException, InterruptedException {
         AccountId account = homes.registry().owners().requireOwner(owner, held.label());
         HomeLabel offered = formerUpdates.offeredLabel(held).with(account);
-        sender.sendBack(held, owner, offered, nodes.at(home).api(ReplicaService.class));
+        boolean isHandOver = homes.registry().owners().isOfRemovedUser(held.label());
+        sender.sendBack(held, owner, offered, isHandOver, nodes.at(home).api(ReplicaService.class));
     }
 
     /// A home that has moved to the node of its only replica would be on one disk until its next transfer. This method

@@ -185,6 +185,10 @@ class HomeOwnershipTest {
         lab.users.handOver("ada", "ben");
         lab.settle();
         assertThat(lab.filesOf(BEN)).containsExactly("from n1/exam=answers", "own=of ben");
+        for (Machine machine : lab.nodes()) {
+            assertThat(machine.replicas.returnedFiles()).isEmpty();
+            assertThat(machine.replicas.inventory().returned()).isEmpty();
+        }
     }
 
     @Test
