@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
@@ -40,6 +41,11 @@ public final class LocalSnapshots implements AlertSource, SnapshotStatus, AutoCl
             "files.snapshot-failed",
             "could not save earlier versions of the files of {users} on {node}: {cause}",
             "Carrel will retry. Free some disk space, or change the settings in homes.replicas");
+    private static final AlertType INCOMPLETE = AlertType.warning(
+            "files.snapshot-incomplete",
+            "the latest saved version of the files of {users} is incomplete, because some files on {node}"
+                    + " cannot be read",
+            "Check the permissions of the files and the disk. The log of {node} names the first of these files");
 
     private static final Logger log = LoggerFactory.getLogger(LocalSnapshots.class);
     private static final Duration PRUNE_INTERVAL = Duration.ofHours(1);
@@ -172,6 +178,13 @@ public final class LocalSnapshots implements AlertSource, SnapshotStatus, AutoCl
                 HomeLabel.NONE
                         .with(registry.owners().requireOwner(user, home.label()))
                         .with(new HomeLabel.Transfer(registry.me(), now, verified, "")));
+        stored.refresh(user)
+                .label()
+                .transfer()
+                .map(HomeLabel.Transfer::missing)
+                .filter(missing -> !missing.isEmpty())
+                .ifPresent(missing ->
+                        log.warn("could not read some files for a snapshot user={} missing=\"{}\"", user, missing));
     }
 
     private void transfer(StoredCopy home, HomeLabel label) throws IOException, InterruptedException {
@@ -218,7 +231,13 @@ public final class LocalSnapshots implements AlertSource, SnapshotStatus, AutoCl
 
     @Override
     public List<Alert> activeAlerts() {
-        return failures.alerts();
+        HomeRegistry registry = parts.homes().registry();
+        HomeProblems incomplete = new HomeProblems();
+        for (ReplicaService.Replica copy : stored.incomplete())
+            if (copy.home().equals(registry.me()) && registry.isHere(copy.user()))
+                incomplete.put(copy.user(), HomeProblems.Problem.of(INCOMPLETE, "node", registry.me()));
+        return Stream.concat(failures.alerts().stream(), incomplete.alerts().stream())
+                .toList();
     }
 
     @Override

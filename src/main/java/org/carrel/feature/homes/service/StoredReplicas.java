@@ -90,6 +90,13 @@ final class StoredReplicas {
         return list.replicas().stream().filter(this::isOfCurrentHome).toList();
     }
 
+    /// Returns the replicas that lack unreadable files. This method does not read the disk.
+    List<Replica> incomplete() {
+        return list.replicas().stream()
+                .filter(replica -> !replica.missing().isEmpty() && isOfCurrentHome(replica))
+                .toList();
+    }
+
     Optional<Replica> of(Owner user) {
         return list.of(user).filter(this::isOfCurrentHome);
     }

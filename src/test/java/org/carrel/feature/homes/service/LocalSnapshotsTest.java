@@ -5,13 +5,17 @@ import static org.carrel.feature.homes.service.HomeClusterFixture.ADA;
 import static org.carrel.feature.homes.service.HomeClusterFixture.LIMITS;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.base.Alert;
 import org.carrel.cluster.view.View;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.storage.ReplicaFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,16 +43,14 @@ class LocalSnapshotsTest {
     }
 
     private void createSnapshots() {
+        createSnapshots(node.launcher.replicas());
+    }
+
+    private void createSnapshots(ReplicaFiles files) {
         DiskReserve reserve = new DiskReserve(20, () -> node.freeSpace.freePercent());
         snapshots = new LocalSnapshots(
                 new LocalSnapshots.Parts(
-                        node.homes,
-                        node.launcher.copies(),
-                        node.launcher.replicas(),
-                        LIMITS,
-                        reserve,
-                        node.board,
-                        cluster.clock),
+                        node.homes, node.launcher.copies(), files, LIMITS, reserve, node.board, cluster.clock),
                 Optional.of(node.replicas),
                 node.disk);
     }
@@ -125,6 +127,35 @@ class LocalSnapshotsTest {
         cluster.users.handOver("ada", "ben");
         cluster.settle();
         assertThat(cluster.filesOf(new UserId("ben"))).containsExactly("note=second");
+    }
+
+    @Test
+    void an_alert_reports_unreadable_files_until_a_copy_is_complete() throws Exception {
+        snapshots.close();
+        createSnapshots(reportingUnreadableFiles());
+        node.writeInSession("note", "first");
+        snapshots.schedule(ADA);
+        round();
+        restart();
+        assertThat(snapshots.activeAlerts()).extracting(Alert::key).containsExactly("files.snapshot-incomplete");
+        assertThat(snapshots.isPaused(ADA)).isFalse();
+        snapshots.schedule(ADA);
+        round();
+        assertThat(snapshots.activeAlerts()).isEmpty();
+    }
+
+    /// The tests may run as root, who can read every file.
+    private ReplicaFiles reportingUnreadableFiles() {
+        return (ReplicaFiles) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ReplicaFiles.class}, (_, method, arguments) -> {
+                    Object result = method.invoke(node.launcher.replicas(), arguments);
+                    if (method.getName().equals("receive")) {
+                        StoredCopy copy = node.launcher.copies().find(ADA, StoredCopy.Kind.REPLICA);
+                        var transfer = copy.label().transfer().orElseThrow().withMissing("secret");
+                        node.launcher.copies().relabel(copy, copy.label().with(transfer));
+                    }
+                    return result;
+                });
     }
 
     private void round() throws Exception {
