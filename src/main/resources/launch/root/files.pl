@@ -201,10 +201,10 @@ sub versions {
 }
 
 # Sends the entries that a folder has in any root, in byte order, each with the time of the newest root that has it.
-# Returns false if entries may be missing.
+# The last field says whether any root has a folder of that name. Returns false if entries may be missing.
 sub send_union {
   my ($path) = @_;
-  my ($has_all, %found) = (1);
+  my ($has_all, %found, %was_folder) = (1);
   for my $time (sort { $b <=> $a } keys %roots) {
     $root = $roots{$time};
     my $entries;
@@ -212,17 +212,19 @@ sub send_union {
       $has_all = 0 if $@ !~ /\A(NOT_FOUND|WRONG_TYPE)$/;
       next;
     }
+    my $has_no_subfolder = (stat '.')[3] == 2; # This saves a call of lstat for each file of each older version.
     while (defined(my $name = readdir $entries)) {
       progress();
-      next if $name eq '.' || $name eq '..' || $found{$name};
-      return 0 if keys %found >= $MAX_BROWSED_NAMES;
+      next if $name eq '.' || $name eq '..' || $was_folder{$name} || $found{$name} && $has_no_subfolder;
+      return 0 if !$found{$name} && keys %found >= $MAX_BROWSED_NAMES;
       my @stat = lstat $name or next;
-      $found{$name} = "$time @stat";
+      $found{$name} //= "$time @stat";
+      $was_folder{$name} = 1 if S_ISDIR($stat[2]);
     }
   }
   for my $name (sort keys %found) {
     my ($time, @stat) = split / /, $found{$name};
-    send_entry($name, \@stat, undef, $time);
+    send_entry($name, \@stat, undef, $time, $was_folder{$name} ? 1 : 0);
   }
   return $has_all;
 }

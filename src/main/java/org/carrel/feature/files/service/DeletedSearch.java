@@ -33,6 +33,7 @@ final class DeletedSearch {
 
     private static final int MAX_TOTAL_PATH_BYTES = 2 << 20;
     private static final int VERSION_FIELD = 5;
+    private static final int WAS_FOLDER_FIELD = 6;
 
     private record Found(FileEntry entry, Instant at) {}
 
@@ -101,12 +102,19 @@ final class DeletedSearch {
             if (!isEntry(current) || !current.entry().path().equals(entry.path()))
                 addDeleted(folder, entry, Instant.ofEpochMilli(earlier.count(VERSION_FIELD)));
             // Programs constantly delete files in hidden folders such as `.cache`.
-            else if (current.entry().type() == FileEntry.Type.FOLDER
-                    && !entry.path().value().startsWith("."))
+            else if (wasFolder(earlier) && !entry.path().value().startsWith("."))
                 withinLimits(folder, entry).ifPresent(pending::add);
         }
         isComplete &= earlier.count(0) == 1;
         while (isEntry(current)) current = home.receive();
+    }
+
+    /// A folder of any version is searched, even if a file or link has since taken its name. A worker of 0.17.0
+    /// reports only the type in the newest version.
+    private static boolean wasFolder(Frame earlier) throws FileFailure {
+        return earlier.hasField(WAS_FOLDER_FIELD)
+                ? earlier.count(WAS_FOLDER_FIELD) == 1
+                : earlier.entry().type() == FileEntry.Type.FOLDER;
     }
 
     private void addDeleted(HomePath folder, FileEntry entry, Instant at) {

@@ -439,6 +439,23 @@ class FileManagerTest {
         assertThat(home.resolve("0/late")).hasContent("newer");
     }
 
+    @Test
+    void deleted_files_are_found_in_a_folder_whose_name_a_file_has_taken() throws Exception {
+        write("work/sub/lost", "old");
+        fixture.snapshot("ada");
+        fixture.files().delete(ada, new HomePath("work/sub"));
+        write("work/sub", "now a file");
+        assertThat(deletedPaths()).containsExactly("work/sub/lost");
+        fixture.snapshot("ada");
+        assertThat(deletedPaths()).containsExactly("work/sub/lost");
+    }
+
+    private List<String> deletedPaths() throws Exception {
+        return manager.deleted(ada, HomePath.ROOT).items().stream()
+                .map(it -> it.entry().path().value())
+                .toList();
+    }
+
     private void assertRefused(int field, int value, String message) throws IOException {
         zip("UTF-8", "first", "second");
         changeLastEntry(field, value);
