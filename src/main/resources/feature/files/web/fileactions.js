@@ -107,18 +107,18 @@ function pickDestination(title, verb, source, all) {
  */
 async function create(route, { name, path, folder }, to, note) {
   const created = await (await post(url(route, { path, folder, to: to.path, "to-folder": to.folder }))).json();
-  noteSkipped(created, n("files.left-out", created.skippedCount, { name: printable(name) }), note);
+  if (created.skippedCount > 0) note(n("files.left-out", created.skippedCount, { name: printable(name) }));
+  noteSkipped(created.skipped, "", note);
   return created;
 }
 
 /**
- * @param {{ skippedCount: number, skipped: { name: string, reason: string }[] }} result
- * @param {string} summary
+ * @param {{ name: string, reason: string }[]} skipped
+ * @param {string} prefix
  * @param {(text: string) => void} note
  */
-function noteSkipped({ skippedCount, skipped }, summary, note) {
-  if (skippedCount > 0) note(summary);
-  for (const entry of skipped) note(t("files.note", { name: printable(entry.name), text: t(`files.skipped.${entry.reason}`) }));
+function noteSkipped(skipped, prefix, note) {
+  for (const entry of skipped) note(t("files.note", { name: printable(prefix + entry.name), text: t(`files.skipped.${entry.reason}`) }));
 }
 
 /** @param {Row[]} rows */
@@ -130,17 +130,25 @@ export async function deleteAll(rows) {
 
 /** @param {Row[]} rows */
 export function restore(rows) {
+  // A folder that was restored only in part does not count as restored. The files that were added to it count instead.
+  const partial = { folders: 0, added: 0, skipped: 0 };
   const restoreOne = async (/** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
     const response = await restoreVersion(row);
     if (response.status === 200) {
       const result = await response.json();
-      noteSkipped(result, n("files.not-restored", result.skippedCount, { name: printable(row.name) }), note);
+      partial.folders++;
+      partial.added += result.files;
+      partial.skipped += result.skippedCount;
+      noteSkipped(result.skipped, `${row.name}/`, note);
     }
     const kept = response.headers.get("X-Carrel-Kept");
     if (kept) note(t("files.kept", { name: printable(row.name), kept: printable(decodeURIComponent(kept)) }));
   };
   const hint = rows.some(({ type }) => type === "folder") ? ` ${t("files.restored-folder")}` : "";
-  return runBatch(t("files.restore"), rows, restoreOne, (count) => n("files.restored", count) + hint);
+  return runBatch(t("files.restore"), rows, restoreOne, (done) => {
+    const restored = done - partial.folders + partial.added;
+    return [partial.skipped > 0 && n("files.not-restored", partial.skipped), restored > 0 && n("files.restored", restored) + hint].filter(Boolean).join(" ");
+  });
 }
 
 /**
