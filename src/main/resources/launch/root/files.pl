@@ -26,6 +26,7 @@ my %REASONS = (
 
 my ($access, %roots) = @ARGV;
 my $replica;
+my ($replica_directory) = map { m{\A(.*)/(?:files|complete|(?:snapshots|former)/[^/]+)\z}s } values %roots;
 hold_replica() if $access =~ /\A(?:REPLICA|SNAPSHOT|VERSIONS)\z/;
 my ($root) = values %roots;
 my $is_group_folder = $ENV{GROUP_FOLDER};
@@ -314,9 +315,15 @@ sub send_tree {
   send_frame('E', 'UNREADABLE', 0, $stat->[9], 0, $path);
 }
 
+# ReplicaDirectory marks the versions that lack unreadable files.
+sub is_incomplete_version {
+  my $inode = (stat $root)[1];
+  return $access eq 'SNAPSHOT' && defined $replica_directory && -e "$replica_directory/incomplete/$inode";
+}
+
 sub read_tree {
   enter(enter_parent($_[0])) && opendir(my $readable, '.') or fail();
-  send_frame('R');
+  send_frame('R', is_incomplete_version() ? 'incomplete' : ());
   each_entry_folders_last(sub { send_tree('', @_) }) or fail();
   return;
 }

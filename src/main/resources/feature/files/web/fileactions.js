@@ -141,6 +141,7 @@ export function restore(rows) {
       partial.skipped += result.skippedCount;
       noteSkipped(result.skipped, `${row.name}/`, note);
     }
+    if (response.headers.has("X-Carrel-Incomplete")) note(t("files.version-incomplete", { name: printable(row.name) }));
     const kept = response.headers.get("X-Carrel-Kept");
     if (kept) note(t("files.kept", { name: printable(row.name), kept: printable(decodeURIComponent(kept)) }));
   };

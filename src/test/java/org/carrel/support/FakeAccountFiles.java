@@ -85,7 +85,7 @@ public final class FakeAccountFiles implements AccountFiles, FileManager {
 
     @Override
     public Restored restore(AccountId account, HomePath path, FileSource.Snapshot version) {
-        return new Restored(new Created(path, 1, 0, List.of()), Optional.empty());
+        return new Restored(new Created(path, 1, 0, List.of()), Optional.empty(), false);
     }
 
     @Override

@@ -32,6 +32,7 @@ import org.carrel.domain.user.Owner;
 /// | `files` | the replica |
 /// | `snapshots/<time>` | the replica as it was until that time; unchanged files are hard links |
 /// | `former/<milliseconds>` | a link to the snapshot that was the replica of that time |
+/// | `incomplete/<inode>` | marks a version that lacks unreadable files; renaming keeps the inode |
 /// | `incoming` | a transfer in progress |
 /// | `complete` | a finished transfer that is about to become `files` |
 /// | `returned` | files that are on their way into the user's home on this node |
@@ -43,6 +44,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     static final String INCOMING = "incoming";
     static final String RETURNED = "returned";
     private static final String FORMER = "former";
+    private static final String INCOMPLETE = "incomplete";
 
     /// A script that empties a directory, after making its subdirectories writable. The script never changes the
     /// mode of a file, because other snapshots may share the file through a hard link.
@@ -69,6 +71,31 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         owners.of(user).chown(directory);
         SessionDirectory.chmod(directory, SessionDirectory.MODE_SESSION_ONLY);
         return directory;
+    }
+
+    /// Records whether a transfer lacks files, so that `files.pl` can warn a user who restores from it.
+    void markIncomplete(Path version, boolean isIncomplete) throws IOException {
+        if (isIncomplete) {
+            Directories.create(root.resolve(INCOMPLETE), separateUids);
+            Files.write(markOf(version), new byte[0]);
+        } else Files.deleteIfExists(markOf(version));
+    }
+
+    private Path markOf(Path version) throws IOException {
+        long inode = (Long) Files.getAttribute(version, "unix:ino", LinkOption.NOFOLLOW_LINKS);
+        return root.resolve(INCOMPLETE).resolve(Long.toUnsignedString(inode));
+    }
+
+    private void deleteExpiredMarks() throws IOException {
+        Path folder = root.resolve(INCOMPLETE);
+        if (Files.notExists(folder)) return;
+        List<Path> needed = new ArrayList<>();
+        for (Instant time : snapshots()) needed.add(markOf(snapshot(time)));
+        if (Files.exists(current())) needed.add(markOf(current()));
+        try (Stream<Path> marks = Files.list(folder)) {
+            for (Path mark : marks.toList()) if (!needed.contains(mark)) Files.delete(mark);
+        }
+        if (HomesDirectory.content(folder) == Content.EMPTY) Files.delete(folder);
     }
 
     /// Replaces the replica with the files of the finished transfer. The previous replica becomes a snapshot.
@@ -121,6 +148,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     void prune(Instant now) throws IOException, InterruptedException {
         for (Instant expired : SnapshotRetention.expired(snapshots(), now)) delete(snapshot(expired));
         deleteExpiredLinks();
+        deleteExpiredMarks();
         delete(root.resolve(INCOMING));
         delete(root.resolve(RETURNED));
         Path older = root.resolve("older");

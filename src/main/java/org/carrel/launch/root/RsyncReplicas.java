@@ -221,6 +221,7 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
                     && HomesDirectory.content(incoming) == Content.EMPTY)
                 throw new IOException("the home directory of " + user
                         + " is empty, so Carrel kept the existing replica instead of overwriting it");
+            replica.markIncomplete(incoming, !missing.isEmpty());
             Durable.flushTrees(List.of(replica.root()));
             homes.commit(previous, label.with(transfer.withMissing(missing)), transfer.at());
         } finally {

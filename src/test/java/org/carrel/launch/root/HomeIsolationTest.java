@@ -194,6 +194,8 @@ class HomeIsolationTest {
         Path replica = home.resolveSibling(".replica.ada/files");
         assertThat(replica.resolve("exam")).hasContent("answers");
         assertThat(replica.resolve("other")).hasContent("new");
+        assertThat(replica.resolveSibling("incomplete/" + Files.getAttribute(replica, "unix:ino")))
+                .exists();
         assertThat(launcher.copies()
                         .find(ADA, Kind.REPLICA)
                         .label()

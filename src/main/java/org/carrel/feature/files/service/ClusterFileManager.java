@@ -133,17 +133,19 @@ public final class ClusterFileManager implements FileManager {
             throws IOException, InterruptedException {
         FileEntry entry = homes.describe(account, path, version);
         return switch (entry.type()) {
-            case FOLDER -> new Restored(new Created(path, restoreFolder(account, path, version)), Optional.empty());
-            case LINK -> new Restored(new Created(path, restoreLink(account, entry, version)), Optional.empty());
+            case FOLDER -> restoreFolder(account, path, version);
+            case LINK -> new Restored(new Created(path, restoreLink(account, entry, version)), Optional.empty(), false);
             case FILE, OTHER, UNREADABLE ->
-                new Restored(new Created(path, 1, 0, List.of()), restoreFile(account, entry, version));
+                new Restored(new Created(path, 1, 0, List.of()), restoreFile(account, entry, version), false);
         };
     }
 
-    private AccountFiles.Added restoreFolder(AccountId account, HomePath folder, FileSource.Snapshot version)
+    private Restored restoreFolder(AccountId account, HomePath folder, FileSource.Snapshot version)
             throws IOException, InterruptedException {
-        try (FileTree tree = homes.readTree(account, folder, version)) {
-            return homes.addTree(account, TreeWriter.Mode.RESTORE, folder, tree, new SkippedEntries());
+        try (ReceivedTree tree = homes.receiveTree(account, folder, version)) {
+            AccountFiles.Added added =
+                    homes.addTree(account, TreeWriter.Mode.RESTORE, folder, tree, new SkippedEntries());
+            return new Restored(new Created(folder, added), Optional.empty(), tree.isOfIncompleteVersion());
         }
     }
 

@@ -159,18 +159,23 @@ public final class ClusterFiles implements AccountFiles {
     @Override
     public FileTree readTree(AccountId account, HomePath folder, FileSource source)
             throws IOException, InterruptedException {
+        return receiveTree(account, folder, source);
+    }
+
+    ReceivedTree receiveTree(AccountId account, HomePath folder, FileSource source)
+            throws IOException, InterruptedException {
         return router().read(account, source, worker -> requestTree(worker, folder, source));
     }
 
-    private static FileTree requestTree(WorkerConnection worker, HomePath folder, FileSource source)
+    private static ReceivedTree requestTree(WorkerConnection worker, HomePath folder, FileSource source)
             throws IOException {
         try {
-            worker.request("tree", folder).expect(Frame.RESULT);
-            return new ReceivedTree(worker, false);
+            Frame response = worker.request("tree", folder).expect(Frame.RESULT);
+            return new ReceivedTree(worker, false, response.consistsOf("incomplete"));
         } catch (FileFailure failure) {
             ignoreMissingHome(failure, folder, source);
             worker.close();
-            return new ReceivedTree(worker, true);
+            return new ReceivedTree(worker, true, false);
         }
     }
 

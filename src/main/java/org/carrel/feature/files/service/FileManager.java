@@ -25,7 +25,8 @@ public interface FileManager {
     }
 
     /// @param kept the new path of the file that was replaced, if there was one
-    record Restored(Created created, Optional<HomePath> kept) {}
+    /// @param isVersionIncomplete whether a folder came from a version that lacks unreadable files of the home
+    record Restored(Created created, Optional<HomePath> kept, boolean isVersionIncomplete) {}
 
     /// @param items the newest version of each entry, whose path is relative to the home
     /// @param isComplete false if some folders were not searched

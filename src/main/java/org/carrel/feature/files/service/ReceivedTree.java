@@ -13,12 +13,19 @@ import org.carrel.feature.files.api.FileTree;
 /// The entries that a worker sends for a folder.
 final class ReceivedTree implements FileTree {
     private final WorkerConnection worker;
+    private final boolean isOfIncompleteVersion;
     private InputStream content = InputStream.nullInputStream();
     private boolean hasEnded;
 
-    ReceivedTree(WorkerConnection worker, boolean isEmpty) {
+    ReceivedTree(WorkerConnection worker, boolean isEmpty, boolean isOfIncompleteVersion) {
         this.worker = worker;
         this.hasEnded = isEmpty;
+        this.isOfIncompleteVersion = isOfIncompleteVersion;
+    }
+
+    /// Returns whether the snapshot could not read some files, which may be anywhere in the home.
+    boolean isOfIncompleteVersion() {
+        return isOfIncompleteVersion;
     }
 
     @Override

@@ -52,6 +52,7 @@ public record FileResources(
     private static final int MAX_AUDITED_PATH_CHARS = 200;
     private static final int DEFAULT_PAGE_ENTRIES = 1000;
     private static final String KEPT_HEADER = "X-Carrel-Kept";
+    private static final String INCOMPLETE_HEADER = "X-Carrel-Incomplete";
     private static final String VERSION = "an earlier version, from the list of versions";
     private static final String NO_SPACE = "there is not enough space";
     private static final String OVERWRITE = "whether to replace an existing file";
@@ -283,6 +284,11 @@ public record FileResources(
         if (!call.api().flag("overwrite") && isFile(place)) throw new FileFailure(FileFailure.Reason.EXISTS);
         FileManager.Restored restored = manager.restore(call.account(), place.path(), version);
         audit.note(entry(call, "restore", place));
+        Answer.Whole response = responseTo(restored);
+        return restored.isVersionIncomplete() ? response.with(INCOMPLETE_HEADER, "true") : response;
+    }
+
+    private static Answer.Whole responseTo(FileManager.Restored restored) {
         if (restored.created().skippedCount() > 0) return ApiCall.json(200, CreatedFiles.of(restored.created()));
         Optional<HomePath> kept = restored.kept();
         if (kept.isEmpty()) return Answer.empty(204);

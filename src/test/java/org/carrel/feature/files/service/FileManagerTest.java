@@ -313,6 +313,24 @@ class FileManagerTest {
     }
 
     @Test
+    void a_restore_says_that_its_version_is_incomplete_even_after_a_later_snapshot() throws Exception {
+        write("work/a", "a");
+        var first = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
+        // The tests may run as root, who can read every file.
+        Path replica = home.resolveSibling(".replica.ada");
+        Object inode = Files.getAttribute(replica.resolve("files"), "unix:ino");
+        Files.createFile(Files.createDirectory(replica.resolve("incomplete")).resolve(inode.toString()));
+        assertThat(isIncomplete(first)).isTrue();
+        var second = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
+        assertThat(isIncomplete(first)).isTrue();
+        assertThat(isIncomplete(second)).isFalse();
+    }
+
+    private boolean isIncomplete(FileSource.Snapshot version) throws Exception {
+        return manager.restore(ada, new HomePath("work"), version).isVersionIncomplete();
+    }
+
+    @Test
     void a_restore_names_an_empty_folder_whose_place_a_file_has_taken() throws Exception {
         Path empty = Files.createDirectory(write("work/a", "a").resolveSibling("results"));
         var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
