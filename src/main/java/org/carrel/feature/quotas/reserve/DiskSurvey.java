@@ -83,13 +83,13 @@ record DiskSurvey(long freeBytes, Map<Place, Long> sizes, Map<Integer, Long> wri
     /// Returns a few owners who grow at a similar speed and explain three quarters of the loss. Without such a
     /// group, returns the owner who explains more than half.
     private static Map<Owner, Long> fastest(Map<Owner, Long> growth, long lostBytes) {
-        long most = growth.values().stream().max(Long::compare).orElse(0L);
-        if (most > lostBytes * MAX_GROWTH_FACTOR) return Map.of();
+        long largest = growth.values().stream().max(Long::compare).orElse(0L);
+        if (largest > lostBytes * MAX_GROWTH_FACTOR) return Map.of();
         Map<Owner, Long> group = new HashMap<>(growth);
-        group.values().removeIf(bytes -> bytes < most / 2);
+        group.values().removeIf(bytes -> bytes < largest / 2);
         long together = group.values().stream().mapToLong(Long::longValue).sum();
         if (group.size() > MAX_JOINT_CAUSES || together <= lostBytes * 3 / 4)
-            group.values().removeIf(bytes -> bytes < most || bytes <= lostBytes / 2);
+            group.values().removeIf(bytes -> bytes < largest || bytes <= lostBytes / 2);
         return group;
     }
 
