@@ -26,6 +26,7 @@ public final class Loop implements AutoCloseable {
     private volatile Optional<Thread> thread = Optional.empty();
     private boolean isStarted;
     private boolean isRequested;
+    private volatile boolean isInRound;
     private volatile boolean isClosed;
 
     public interface Round {
@@ -120,6 +121,8 @@ public final class Loop implements AutoCloseable {
             } catch (Exception | Error failure) {
                 guard.recordFailure(failure);
                 next = retry;
+            } finally {
+                isInRound = false;
             }
     }
 
@@ -155,7 +158,13 @@ public final class Loop implements AutoCloseable {
     private synchronized boolean startsRound() {
         precondition = Trigger.NOW;
         isRequested = false;
+        isInRound = true;
         return !isClosed;
+    }
+
+    /// Returns whether no round is running or has been requested.
+    public synchronized boolean isIdle() {
+        return isClosed || !isRequested && !isInRound;
     }
 
     private synchronized void markClosed() {

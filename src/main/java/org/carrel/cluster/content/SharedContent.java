@@ -158,6 +158,11 @@ public final class SharedContent implements AutoCloseable {
         cleanup.discard(digests);
     }
 
+    /// Returns whether no user's content is being downloaded or installed.
+    public boolean isIdle() {
+        return loops.stream().allMatch(Loop::isIdle);
+    }
+
     /// Declares that all users have been added. Until then, nothing is deleted.
     public void allowCleanup() {
         cleanup.allow();

@@ -104,7 +104,7 @@ class EnvironmentBuilderTest {
         assertThat(node.archives.local().all()).containsExactly(needed);
     }
 
-    private static void sweep(PublishingFixture.Machine node, Collection<Session> sessions) throws IOException {
+    private static void sweep(PublishingFixture.Machine node, Collection<Session> sessions) throws Exception {
         node.sweep(node.environments.directoriesUsedBy(sessions));
     }
 

@@ -65,6 +65,7 @@ import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Requirements;
 import org.carrel.session.StartResult;
+import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.carrel.support.MemoryDisk;
@@ -287,7 +288,9 @@ final class PublishingFixture implements AutoCloseable {
         }
 
         /// Runs the cleanup at a time when every file is old.
-        void sweep(Set<Path> usedBySessions) throws IOException {
+        void sweep(Set<Path> usedBySessions) throws Exception {
+            // A round that began while a release was still needed would install it again.
+            Await.until("nothing is being installed", archives::isIdle);
             used = usedBySessions;
             archives.allowCleanup();
             archives.cleanUp(Instant.MAX);
