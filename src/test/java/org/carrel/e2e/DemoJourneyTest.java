@@ -50,6 +50,7 @@ class DemoJourneyTest {
             home.navigate(demo.portal());
             letClassArrive(demo, home);
             Locator control = home.locator("#demo [data-node=n2] button");
+            assertThat(home.locator("#demo [data-node] .chip.ready")).hasCount(3);
             control.press("Enter");
             Locator proceed = home.getByText("Continue on another node");
             proceed.waitFor();
@@ -149,8 +150,12 @@ class DemoJourneyTest {
             if (session.path("node").asText().equals("n2") && session.has("pid"))
                 ProcessHandle.of(session.path("pid").asLong()).ifPresent(processes::add);
         assertThat(processes).isNotEmpty();
-        assertThat(demo.send("ada", "POST", "/api/v1/demo/nodes/n2/stop", "{}").statusCode())
-                .isEqualTo(202);
+        // The demo refuses while any node is not up, which happens briefly on a busy machine.
+        Await.until(
+                "the demo accepts the stop",
+                () -> demo.send("ada", "POST", "/api/v1/demo/nodes/n2/stop", "{}")
+                                .statusCode()
+                        == 202);
         Await.until("n2 is down", () -> !DemoNodesTest.isLive(demo.port + 1));
         demo.stop();
         Await.until("the sessions of n2 have ended", () -> processes.stream().noneMatch(ProcessHandle::isAlive));
