@@ -163,10 +163,10 @@ public final class CoreKeys {
     public static final Setting<Void> TLS =
             TOP_LEVEL.declare("tls", section()).scope(SettingScope.GATEWAYS).help("The certificate for HTTPS.");
     static final Setting<String> TLS_CERTIFICATE = TLS.declare("certificate", text())
-            .help("The PEM file that contains the [TLS](security.md#tls) certificate. For [automatic"
+            .help("The file that contains the [TLS](security.md#tls) certificate chain. For [automatic"
                     + " HTTPS](https.md), set `tls.acme` instead.");
     static final Setting<String> TLS_KEY = TLS.declare("key", text())
-            .help("The PEM file that contains the certificate's private key, in unencrypted PKCS #8 format.");
+            .help("The file that contains the private key, without a password. It can be the certificate's file.");
 
     private CoreKeys() {}
 }

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +145,13 @@ public record Settings(
             hosts = List.copyOf(hosts);
             trustedProxies = List.copyOf(trustedProxies);
         }
+
+        /// Returns the names that the listener's certificate must cover.
+        public List<String> certificateNames() {
+            List<String> names = new ArrayList<>(hosts);
+            contentDomain.filter(domain -> !domain.equals("localhost")).ifPresent(domain -> names.add("*." + domain));
+            return names;
+        }
     }
 
     /// How users sign in.
@@ -201,8 +209,8 @@ public record Settings(
 
     /// The source of the listener's certificate.
     public sealed interface Tls {
-        /// @param certificate the certificate chain, starting with the server's own certificate
-        /// @param key the unencrypted private key in PKCS #8 format
+        /// @param certificate the certificate chain, in any format that `ServerKey` reads
+        /// @param key the private key, without a password
         record PemFiles(Path certificate, Path key) implements Tls {}
 
         /// A feature reads `tls.acme` and provides the certificate.

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,6 +18,7 @@ import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsReport.Severity;
 import org.carrel.base.yaml.SourcePosition;
+import org.carrel.cluster.trust.CertificateReview;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.domain.Defaults;
@@ -36,7 +36,6 @@ import org.carrel.domain.user.UserId;
 
 /// Implements `carrel check [FILE]`, which validates and summarizes the settings without starting the server.
 public final class SettingsCheck {
-    private static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(14);
     private static final String PROXY_SUMMARY =
             "\n  trusts the proxies at %1$s to identify users for sign-in.providers.%2$s; each proxy must overwrite"
                     + " the request headers %3$s and %4$s in every location that forwards to Carrel. In nginx:"
@@ -147,7 +146,7 @@ public final class SettingsCheck {
                 checkProvider(provider, where, checks, more);
             settings.cluster().peersFile().ifPresent(file -> peers(file, checks, more));
             if (settings.http().tls().orElse(null) instanceof Settings.Tls.PemFiles files)
-                checkCertificate(files, checks, more);
+                checkCertificate(files, settings.http(), checks, more);
             if (settings.http().tls().isEmpty())
                 for (App app : apps)
                     if (app.service()
@@ -324,23 +323,21 @@ public final class SettingsCheck {
     }
 
     private static void checkCertificate(
-            Settings.Tls.PemFiles tls, MachineChecks checks, SettingsReport.Collector findings) {
+            Settings.Tls.PemFiles tls, Settings.Http http, MachineChecks checks, SettingsReport.Collector findings) {
         for (Path file : List.of(tls.certificate(), tls.key())) {
             Optional<FileAccessProbe.AccessProblem> readProblem = checks.readProblem(file);
             readProblem.ifPresent(reason -> findings.error(SourcePosition.of(file.toString()), reason.message()));
             if (readProblem.isPresent()) return;
         }
-        checkCertificate(tls, findings);
+        checkCertificate(tls, http, findings);
     }
 
-    private static void checkCertificate(Settings.Tls.PemFiles tls, SettingsReport.Collector findings) {
+    private static void checkCertificate(
+            Settings.Tls.PemFiles tls, Settings.Http http, SettingsReport.Collector findings) {
         try {
-            Instant expiresAt = ServerKey.read(tls.certificate(), tls.key()).expiresAt();
-            if (Instant.now().plus(CERTIFICATE_WARNING_PERIOD).isAfter(expiresAt))
-                findings.warning(
-                        SourcePosition.of(tls.certificate().toString()),
-                        "the certificate expires at " + expiresAt
-                                + "; renew it before then. Carrel loads the new certificate without a restart");
+            ServerKey pair = ServerKey.read(tls.certificate(), tls.key());
+            for (String warning : new CertificateReview(pair, http.certificateNames(), Instant.now()).warnings())
+                findings.warning(SourcePosition.of(tls.certificate().toString()), warning);
         } catch (ServerKey.UnusableException unusable) {
             findings.error(SourcePosition.of(unusable.file().toString()), unusable.reason());
         }
@@ -351,7 +348,7 @@ public final class SettingsCheck {
         SettingsReport.Collector findings = new SettingsReport.Collector();
         apps(settings, configuration, findings);
         if (settings.http().tls().orElse(null) instanceof Settings.Tls.PemFiles files)
-            checkCertificate(files, findings);
+            checkCertificate(files, settings.http(), findings);
         return findings.report();
     }
 

@@ -176,7 +176,7 @@ public final class SettingsReader {
             if (!tls.get().has(needed))
                 top.error(
                         CoreKeys.TLS,
-                        "requires a certificate and a key, both PEM files; tls." + needed + " is missing");
+                        "requires a certificate and a key, which can be the same file; tls." + needed + " is missing");
         Path none = Path.of("missing");
         return Optional.of(new Settings.Tls.PemFiles(
                 tls.get().file(CoreKeys.TLS_CERTIFICATE, base, none), tls.get().file(CoreKeys.TLS_KEY, base, none)));

@@ -339,10 +339,17 @@ public final class Server implements AutoCloseable {
     private Optional<ListenerCertificate> openCertificate() throws IOException {
         Optional<ListenerCertificate> certificate =
                 settings.http().tls().orElse(null) instanceof Settings.Tls.PemFiles files
-                        ? Optional.of(closer.add(FileCertificate.open(files.certificate(), files.key(), node.time)))
+                        ? Optional.of(openFileCertificate(files))
                         : settings.http().tls().map(_ -> node.extensions.require(ListenerCertificate.class));
         certificate.ifPresent(this::registerMetrics);
         return certificate;
+    }
+
+    private ListenerCertificate openFileCertificate(Settings.Tls.PemFiles files) throws IOException {
+        List<String> names = settings.http().certificateNames();
+        FileCertificate opened = closer.add(FileCertificate.open(files.certificate(), files.key(), names, node.time));
+        node.extensions.provide(AlertSource.class, opened);
+        return opened;
     }
 
     private void registerMetrics(ListenerCertificate opened) {
@@ -353,9 +360,9 @@ public final class Server implements AutoCloseable {
                 () -> opened.expiresAt().getEpochSecond());
         sessions.metrics.gauge(
                 "carrel_certificate_faults",
-                "1 if the TLS certificate expires soon or a new" + " certificate could not be loaded, otherwise 0",
+                "1 if the TLS certificate has an alert, for example because it expires soon, otherwise 0",
                 Map.of(),
-                () -> opened.problem().isPresent() ? 1 : 0);
+                () -> opened.activeAlerts().isEmpty() ? 0 : 1);
     }
 
     @Override

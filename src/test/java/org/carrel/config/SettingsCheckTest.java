@@ -28,6 +28,7 @@ import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.peer.membership.PeersFile;
 import org.carrel.server.host.StateDirectory;
+import org.carrel.support.PemFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -316,6 +317,15 @@ class SettingsCheckTest {
                     .add(new UserId("ada"), Optional.empty(), Set.of("admin"));
         }
         assertThat(text(check("sessions: {private-ports: true}\n"))).startsWith("carrel.yaml: 0 errors, 0 warnings\n");
+    }
+
+    @Test
+    void a_certificate_that_lacks_a_host_name_is_a_warning() throws IOException {
+        new SettingsFixture(directory).file(directory.resolve("users"), "");
+        PemFiles.make(directory, "tls");
+        Outcome outcome = check("hosts: [r.lab.example]\ntls: {certificate: tls.crt, key: tls.key}\n");
+        assertThat(outcome.exit()).isZero();
+        assertThat(text(outcome)).contains("tls.crt: warning: the certificate does not cover r.lab.example,");
     }
 
     @Test

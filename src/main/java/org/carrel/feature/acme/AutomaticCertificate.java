@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.carrel.base.Alert;
-import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.gateway.tls.ListenerCertificate;
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// Gives the listener the best certificate in the store, and reports problems with it. Until the first certificate
 /// arrives, the listener has a self-signed one, so that Carrel can start, answer challenges and show what is wrong.
-final class AutomaticCertificate implements ListenerCertificate, AlertSource {
+final class AutomaticCertificate implements ListenerCertificate {
     private static final AlertType NOT_RENEWED = AlertType.warning(
                     "certificate.not-renewed",
                     "{cause}",
@@ -83,8 +82,7 @@ final class AutomaticCertificate implements ListenerCertificate, AlertSource {
         return served.map(IssuedCertificate::notAfter).orElse(Instant.EPOCH);
     }
 
-    @Override
-    public Optional<String> problem() {
+    Optional<String> problem() {
         if (!isGateway.getAsBoolean()) return Optional.empty();
         String subject = "certificate for " + String.join(", ", store.spec().names());
         Optional<IssuedCertificate> stored = store.certificate();

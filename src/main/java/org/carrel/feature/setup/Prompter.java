@@ -39,6 +39,12 @@ final class Prompter {
         return given.isPresent() ? given.get() : parser.apply(read(flags, question + " (yes, no)", "no", parser));
     }
 
+    /// Asks for a password, which is neither shown nor remembered.
+    String askSecret(String flag, String question) throws CommandException {
+        requireTerminal(flag, question);
+        return environment.promptSecret().apply(question + ": ").orElseThrow(() -> noAnswer(flag));
+    }
+
     /// Asks an optional question. Without a terminal or a valid answer, the suggestion applies.
     <T> T offer(String question, String suggestion, Function<String, T> parser) {
         try {
@@ -69,10 +75,7 @@ final class Prompter {
 
     private String read(String flag, String question, String suggestion, Function<String, ?> parser)
             throws CommandException {
-        if (!environment.terminal())
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    "There is no terminal, so you must answer this question with " + flag + ":\n" + question);
+        requireTerminal(flag, question);
         int lastLine = question.lastIndexOf('\n') + 1;
         environment.out().print("\n" + question.substring(0, lastLine));
         String prompt = question.substring(lastLine) + (suggestion.isEmpty() ? "" : " [" + suggestion + "]") + ": ";
@@ -87,7 +90,18 @@ final class Prompter {
                 environment.out().println("The answer " + invalid.getMessage());
             }
         }
-        throw new CommandException(ExitCode.USAGE, "No valid answer was given for " + flag + ". Nothing was changed.");
+        throw noAnswer(flag);
+    }
+
+    private void requireTerminal(String flag, String question) throws CommandException {
+        if (!environment.terminal())
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "There is no terminal, so you must answer this question with " + flag + ":\n" + question);
+    }
+
+    private static CommandException noAnswer(String flag) {
+        return new CommandException(ExitCode.USAGE, "No valid answer was given for " + flag + ". Nothing was changed.");
     }
 
     private static <T> T parse(String text, Function<String, T> parser) {

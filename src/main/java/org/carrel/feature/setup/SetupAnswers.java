@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.trust.ServerKey;
 import org.carrel.config.Settings;
 import org.carrel.domain.user.UserId;
 
@@ -34,7 +34,7 @@ record SetupAnswers(
     record Automatic(Map<String, String> settings) implements Https {}
 
     /// The administrator supplies the certificate.
-    record OwnFiles(Path certificate, Path key) implements Https {}
+    record OwnFiles(ServerKey pair) implements Https {}
 
     /// A reverse proxy terminates TLS.
     record BehindProxy(InetAddress address) implements Https {}

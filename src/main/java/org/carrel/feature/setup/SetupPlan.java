@@ -3,21 +3,16 @@ package org.carrel.feature.setup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateParsingException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.carrel.base.file.AdministratorFiles;
 import org.carrel.base.yaml.SettingsReport;
+import org.carrel.cluster.trust.CertificateReview;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
-import org.carrel.cluster.trust.ServerKey;
 import org.carrel.config.ClusterSettings;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
@@ -49,7 +44,8 @@ record SetupPlan(
         List<String> warnings = new ArrayList<>(
                 report.findings().stream().map(SettingsReport.Finding::message).toList());
         if (answers.https() instanceof SetupAnswers.OwnFiles files)
-            warnings.addAll(certificateWarnings(ServerKey.read(files.certificate(), files.key()), answers.names()));
+            warnings.addAll(
+                    new CertificateReview(files.pair(), settings.http().certificateNames(), Instant.now()).warnings());
         Path key = settings.cluster().key();
         if (Files.exists(key)) {
             requireFirstServer(key);
@@ -90,12 +86,12 @@ record SetupPlan(
         return steps;
     }
 
-    /// Carrel uses copies, because it often cannot read the originals after it drops root privileges.
+    /// Carrel uses copies, because the originals may need a password or root privileges.
     private void copy(SetupAnswers.OwnFiles files) throws IOException {
         Path certificate = edit.file().resolveSibling("tls.crt");
         Path key = edit.file().resolveSibling("tls.key");
-        report(AdministratorFiles.write(key, Files.readAllBytes(files.key()), "rw-------"));
-        report(AdministratorFiles.write(certificate, Files.readAllBytes(files.certificate()), "rw-------"));
+        report(AdministratorFiles.write(key, files.pair().keyPem(), "rw-------"));
+        report(AdministratorFiles.write(certificate, files.pair().chainPem(), "rw-------"));
         for (Path file : List.of(certificate, key))
             ServiceAccount.ofThisMachine().grantReadAccess(file);
         progress.accept("To renew the certificate, replace " + certificate + " and " + key
@@ -104,22 +100,5 @@ record SetupPlan(
 
     private void report(Optional<Path> copy) {
         copy.ifPresent(file -> progress.accept("The previous file is now " + file));
-    }
-
-    private static List<String> certificateWarnings(ServerKey key, List<String> names) throws IOException {
-        Set<String> covered = new HashSet<>();
-        try {
-            Collection<List<?>> entries = key.chain().getFirst().getSubjectAlternativeNames();
-            if (entries != null)
-                entries.forEach(entry -> covered.add(entry.get(1).toString().toLowerCase(Locale.ROOT)));
-        } catch (CertificateParsingException invalid) {
-            throw new IOException("could not read the names in the certificate: " + invalid.getMessage(), invalid);
-        }
-        List<String> warnings = new ArrayList<>();
-        for (String name : names)
-            if (!covered.contains(name) && !covered.contains(name.replaceFirst("[^.]+", "*")))
-                warnings.add("the certificate does not cover " + name + ", so browsers will reject it");
-        if (key.expiresAt().isBefore(Instant.now())) warnings.add("the certificate expired at " + key.expiresAt());
-        return warnings;
     }
 }

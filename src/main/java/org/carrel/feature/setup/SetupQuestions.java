@@ -96,11 +96,20 @@ final class SetupQuestions {
             description = "File with the key for external account binding.")
     Optional<String> hmacKeyFile = Optional.empty();
 
-    @Option(names = "--certificate", paramLabel = "FILE", description = "PEM certificate chain, for --https files.")
+    @Option(
+            names = "--certificate",
+            paramLabel = "FILE",
+            description = "Certificate chain in PEM, DER, P7B or PFX format, for --https files.")
     Optional<String> certificate = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "FILE", description = "PEM private key, for --https files.")
+    @Option(names = "--key", paramLabel = "FILE", description = "Private key, unless the certificate file has it.")
     Optional<String> key = Optional.empty();
+
+    @Option(
+            names = CertificateQuestions.PASSWORD_FLAG,
+            paramLabel = "FILE",
+            description = "File with the password of a PFX file or an encrypted key.")
+    Optional<String> keyPasswordFile = Optional.empty();
 
     @Option(
             names = "--proxy",
@@ -136,14 +145,7 @@ final class SetupQuestions {
         Https encryption = switch (mode) {
             case "automatic" -> askAutomatic(prompter, wildcard.isPresent());
             case "files" ->
-                new SetupAnswers.OwnFiles(
-                        prompter.ask(
-                                "--certificate",
-                                certificate,
-                                "PEM file with the certificate chain",
-                                "",
-                                SetupQuestions::file),
-                        prompter.ask("--key", key, "PEM file with the private key", "", SetupQuestions::file));
+                new SetupAnswers.OwnFiles(new CertificateQuestions(certificate, key, keyPasswordFile).ask(prompter));
             case "proxy" ->
                 new SetupAnswers.BehindProxy(prompter.ask(
                         "--proxy",
@@ -178,6 +180,7 @@ final class SetupQuestions {
     private boolean namesNoSettings() {
         return cluster == null
                 && !acceptTerms
+                && keyPasswordFile.isEmpty()
                 && Stream.of(https, host, sessionDomain, administrator, certificate, key, proxy)
                         .allMatch(Optional::isEmpty)
                 && acmeFlags().stream().allMatch(flag -> flag.value().isEmpty());
@@ -227,6 +230,7 @@ final class SetupQuestions {
         Map<String, Optional<String>> unused = new TreeMap<>();
         if (mode.equals("none")) unused.putAll(Map.of("--host", host, "--session-domain", sessionDomain));
         if (!mode.equals("files")) unused.putAll(Map.of("--certificate", certificate, "--key", key));
+        if (!mode.equals("files")) unused.put(CertificateQuestions.PASSWORD_FLAG, keyPasswordFile);
         if (!mode.equals("proxy")) unused.put("--proxy", proxy);
         if (!mode.equals("automatic")) acmeFlags().forEach(flag -> unused.put(flag.name(), flag.value()));
         unused.values().removeIf(Optional::isEmpty);

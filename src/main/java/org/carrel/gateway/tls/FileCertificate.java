@@ -3,14 +3,18 @@ package org.carrel.gateway.tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
 import org.carrel.base.file.FileStamp;
 import org.carrel.base.file.watch.FileWatch;
+import org.carrel.cluster.trust.CertificateReview;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.jspecify.annotations.Nullable;
@@ -20,27 +24,38 @@ import org.slf4j.LoggerFactory;
 /// The public listener's certificate, which is reloaded when its files change. New connections use the new certificate,
 /// and existing connections are not affected.
 ///
-/// If the new files are unusable, the current certificate stays in use, and `problem` reports the reason until the
-/// files are fixed.
+/// If the new files are unusable, or browsers would reject the new certificate, the current certificate stays
+/// in use, and an alert gives the reason.
 public final class FileCertificate implements ListenerCertificate, AutoCloseable {
+    private static final AlertType NOT_RELOADED = AlertType.warning(
+            "certificate.not-reloaded",
+            "could not load the new certificate, so the current certificate stays in use: {cause}",
+            "fix {file} and its key before you restart or reload Carrel, because a new process has only these files."
+                    + " The certificate in use is valid until {expiry}");
+
     private static final Logger log = LoggerFactory.getLogger(FileCertificate.class);
-    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
     static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     private final Path chain;
     private final Path key;
+    private final List<String> names;
     private final InstantSource time;
     private final Duration pollInterval;
     private final FileWatch watch;
     private final Loop watcher;
     private volatile ServedKey inUse;
     private volatile @Nullable String reloadError;
+    /// The certificate in the files, if it is not in use. Each poll checks whether it has become valid.
+    private Optional<ServedKey> waiting = Optional.empty();
+
     private List<Optional<FileStamp>> loadedStamps;
     private List<Optional<FileStamp>> lastStamps;
 
-    private FileCertificate(Path chain, Path key, InstantSource time, Duration pollInterval) throws UnusableException {
+    private FileCertificate(Path chain, Path key, List<String> names, InstantSource time, Duration pollInterval)
+            throws UnusableException {
         this.chain = chain;
         this.key = key;
+        this.names = List.copyOf(names);
         this.time = time;
         this.pollInterval = pollInterval;
         this.loadedStamps = stamps();
@@ -53,14 +68,22 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
         });
     }
 
-    /// @throws UnusableException if the initial certificate cannot be loaded
+    /// Opens a certificate that need not cover any name.
     public static FileCertificate open(Path chain, Path key, InstantSource time) throws UnusableException {
-        return open(chain, key, time, POLL_INTERVAL);
+        return open(chain, key, List.of(), time);
     }
 
-    static FileCertificate open(Path chain, Path key, InstantSource time, Duration pollInterval)
+    /// @param names the names that the certificate should cover
+    /// @throws UnusableException if the initial certificate cannot be loaded
+    public static FileCertificate open(Path chain, Path key, List<String> names, InstantSource time)
             throws UnusableException {
-        FileCertificate certificate = new FileCertificate(chain, key, time, pollInterval);
+        return open(chain, key, names, time, POLL_INTERVAL);
+    }
+
+    static FileCertificate open(Path chain, Path key, List<String> names, InstantSource time, Duration pollInterval)
+            throws UnusableException {
+        FileCertificate certificate = new FileCertificate(chain, key, names, time, pollInterval);
+        certificate.logFindings();
         certificate.watcher.startAfter(certificate.nextPoll());
         return certificate;
     }
@@ -70,22 +93,16 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
         return inUse;
     }
 
-    /// Returns a warning if the latest certificate reload failed, or if the current certificate expires within two
-    /// weeks.
     @Override
-    public Optional<String> problem() {
+    public List<Alert> activeAlerts() {
+        List<Alert> alerts = new ArrayList<>(review(inUse).findings());
         String reason = reloadError;
-        if (reason != null)
-            return Optional.of(
-                    "could not load the new certificate, so the current certificate stays in use: " + reason);
-        Instant expiresAt = expiresAt();
-        return time.instant().plus(EXPIRY_WARNING_PERIOD).isAfter(expiresAt)
-                ? Optional.of("the certificate in " + chain + " expires at " + expiresAt + "; renew the certificate")
-                : Optional.empty();
+        if (reason != null) alerts.add(NOT_RELOADED.with("cause", reason, "file", chain, "expiry", expiresAt()));
+        return alerts;
     }
 
     private Trigger nextPoll() {
-        return lastStamps.equals(loadedStamps)
+        return lastStamps.equals(loadedStamps) && waiting.isEmpty()
                 ? Trigger.event(() -> watch.awaitPoll(pollInterval))
                 : Trigger.pause(pollInterval);
     }
@@ -96,20 +113,49 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
         List<Optional<FileStamp>> now = stamps();
         boolean settled = now.equals(lastStamps);
         lastStamps = now;
-        if (!settled || now.equals(loadedStamps)) return;
-        loadedStamps = now;
-        try {
-            inUse = load();
-            reloadError = null;
-            log.info("certificate reloaded file={} expires={}", chain, expiresAt());
-        } catch (UnusableException | RuntimeException unusable) {
-            reloadError = unusable.getMessage();
-            log.error(
-                    "could not reload the TLS certificate, so the current"
-                            + " certificate stays in use expires={} reason=\"{}\"",
-                    expiresAt(),
-                    reloadError);
+        if (!settled) return;
+        if (!now.equals(loadedStamps)) {
+            loadedStamps = now;
+            try {
+                waiting = Optional.of(load());
+            } catch (UnusableException | RuntimeException unusable) {
+                waiting = Optional.empty();
+                keepCurrent(String.valueOf(unusable.getMessage()));
+            }
         }
+        waiting.ifPresent(this::useIfAcceptable);
+    }
+
+    private void useIfAcceptable(ServedKey next) {
+        CertificateReview review = review(next);
+        if (!review.mayReplace(pair())) {
+            keepCurrent(review.findings().stream().map(Alert::what).collect(Collectors.joining("; ")));
+            return;
+        }
+        waiting = Optional.empty();
+        reloadError = null;
+        inUse = next;
+        log.info("certificate reloaded file={} expires={}", chain, expiresAt());
+        logFindings();
+    }
+
+    private void keepCurrent(String reason) {
+        if (reason.equals(reloadError)) return;
+        reloadError = reason;
+        log.error(
+                "could not reload the TLS certificate, so the current"
+                        + " certificate stays in use expires={} reason=\"{}\"",
+                expiresAt(),
+                reason);
+    }
+
+    private void logFindings() {
+        for (String warning : review(inUse).warnings())
+            log.warn("the TLS certificate needs attention file={} reason=\"{}\"", chain, warning);
+    }
+
+    private CertificateReview review(ServedKey served) {
+        return new CertificateReview(served.pair(), names, time.instant());
     }
 
     private ServedKey load() throws UnusableException {

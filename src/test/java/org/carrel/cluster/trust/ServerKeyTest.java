@@ -44,14 +44,14 @@ class ServerKeyTest {
     }
 
     @Test
-    void reads_the_whole_certificate_chain() throws Exception {
+    void leaves_out_a_certificate_that_is_not_part_of_the_chain() throws Exception {
         PemFiles files = first.copy(directory);
-        PemFiles above = second;
-        String both = Files.readString(files.certificate()) + "\n# the next\n" + Files.readString(above.certificate());
+        PemFiles other = second;
+        String both = Files.readString(files.certificate()) + "\n# the next\n" + Files.readString(other.certificate());
         Files.writeString(files.certificate(), both);
         assertThat(ServerKey.read(files.certificate(), files.key()).chain())
                 .extracting(it -> it.getSubjectX500Principal().getName())
-                .containsExactly("CN=a", "CN=b");
+                .containsExactly("CN=a");
     }
 
     @Test
@@ -60,7 +60,7 @@ class ServerKeyTest {
         PemFiles others = second;
         assertRejected(files.certificate(), others.key()).hasMessageContaining("does not match the certificate in");
         PemFiles rsa = PemFiles.make(directory, "c", KeyType.RSA_2048);
-        assertRejected(files.certificate(), rsa.key()).hasMessageContaining("does not contain the EC key");
+        assertRejected(files.certificate(), rsa.key()).hasMessageContaining("does not match the certificate in");
     }
 
     @ParameterizedTest
@@ -69,10 +69,9 @@ class ServerKeyTest {
             value = {
                 "|does not contain a private key",
                 "hello|does not contain a private key",
-                "-----BEGIN PRIVATE KEY-----\\nAAAA\\n-----END PRIVATE KEY-----|does not contain the EC key",
-                "-----BEGIN PRIVATE KEY-----\\nMIGH|does not contain a private key",
-                "-----BEGIN RSA PRIVATE KEY-----\\nMIGH|openssl pkcs8 -topk8 -nocrypt",
-                "-----BEGIN ENCRYPTED PRIVATE KEY-----\\nMIGH|protected by a password"
+                "-----BEGIN PRIVATE KEY-----\\nAAAA\\n-----END PRIVATE KEY-----|is damaged",
+                "-----BEGIN PRIVATE KEY-----\\nMIGH|is damaged",
+                "-----BEGIN RSA PRIVATE KEY-----\\nMIGH|is damaged"
             })
     void reports_an_unusable_key_with_the_remedy(String text, String expected) throws Exception {
         PemFiles files = first.copy(directory);

@@ -32,6 +32,7 @@ import org.carrel.config.SettingsCheck;
 import org.carrel.config.SettingsEdit;
 import org.carrel.domain.user.UserId;
 import org.carrel.main.Features;
+import org.carrel.support.IssuingAuthority;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,19 @@ class SetupTest {
         assertThat(dryRun(0, flags + " --dns-hook /bin/true"))
                 .contains("A DNS record for *.content.example", "_acme-challenge")
                 .doesNotContain("path mode");
+    }
+
+    @Test
+    void a_pfx_file_needs_only_its_password_and_its_certificate_is_reviewed() throws Exception {
+        var pair = new IssuingAuthority().issue(Instant.now(), 90, "r.lab.example");
+        Path pfx = IssuingAuthority.writePfx(pair, directory.resolve("server.pfx"), "secret");
+        String flags = "--https files --host r.lab.example --session-domain *.c.example --certificate " + pfx + REST;
+        assertThat(dryRun(2, flags)).contains("--key-password-file");
+        assertThat(dryRun(0, flags, "wrong", "secret")).contains("does not cover *.c.example");
+        Path password = Files.writeString(directory.resolve("password"), "secret\n");
+        assertThat(dryRun(0, flags + " --key-password-file " + password)).contains("Copy the certificate");
+        Files.writeString(password, "wrong\n");
+        assertThat(dryRun(1, flags + " --key-password-file " + password)).contains("cannot be opened");
     }
 
     @Test
@@ -296,7 +310,7 @@ class SetupTest {
                 InstantSource.system(),
                 List::of,
                 _ -> Optional.ofNullable(lines.poll()),
-                _ -> Optional.empty());
+                _ -> Optional.ofNullable(lines.poll()));
         int status = CarrelCommand.execute(
                 environment,
                 List.of(Subcommand.unlisted(

@@ -8,10 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.carrel.base.Alert;
+import org.carrel.cluster.trust.ServerKey;
 import org.carrel.cluster.trust.ServerKey.UnusableException;
 import org.carrel.support.Await;
+import org.carrel.support.IssuingAuthority;
 import org.carrel.support.PemFiles;
 import org.carrel.support.PemFiles.KeyType;
+import org.carrel.support.TestClock;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +37,7 @@ class FileCertificateTest {
     Path directory;
 
     private PemFiles files;
+    private final TestClock clock = new TestClock();
 
     @BeforeAll
     static void make() throws Exception {
@@ -49,7 +56,7 @@ class FileCertificateTest {
             SslContext before = certificate.context();
             second.replace(files);
             Await.until("the new pair is in use", () -> certificate.context() != before);
-            assertThat(certificate.problem()).isEmpty();
+            assertThat(certificate.activeAlerts()).isEmpty();
         }
     }
 
@@ -58,14 +65,14 @@ class FileCertificateTest {
         try (FileCertificate certificate = open()) {
             SslContext before = certificate.context();
             Files.writeString(files.key(), "gone wrong");
-            Await.until("the fault is told", () -> certificate.problem().isPresent());
-            assertThat(certificate.problem().orElseThrow())
+            Await.until("the fault is told", () -> !certificate.activeAlerts().isEmpty());
+            assertThat(certificate.activeAlerts().getFirst().what())
                     .contains(
                             "the current certificate stays in use", files.key().toString());
             assertThat(certificate.context()).isSameAs(before);
             second.replace(files);
             Await.until("the mended pair is in use", () -> certificate.context() != before);
-            assertThat(certificate.problem()).isEmpty();
+            assertThat(certificate.activeAlerts()).isEmpty();
         }
     }
 
@@ -74,9 +81,9 @@ class FileCertificateTest {
         try (FileCertificate certificate = open()) {
             byte[] bytes = Files.readAllBytes(files.certificate());
             Files.delete(files.certificate());
-            Await.until("the fault is told", () -> certificate.problem().isPresent());
+            Await.until("the fault is told", () -> !certificate.activeAlerts().isEmpty());
             Files.write(files.certificate(), bytes);
-            Await.until("it is over", () -> certificate.problem().isEmpty());
+            Await.until("it is over", () -> certificate.activeAlerts().isEmpty());
         }
     }
 
@@ -85,7 +92,7 @@ class FileCertificateTest {
         PemFiles soon = PemFiles.make(directory, "soon", KeyType.EC_P384, Duration.ofDays(10));
         try (FileCertificate certificate =
                 FileCertificate.open(soon.certificate(), soon.key(), InstantSource.system())) {
-            assertThat(certificate.problem().orElseThrow()).contains("expires at", "renew the certificate");
+            assertThat(certificate.activeAlerts().getFirst().what()).contains("expires at");
         }
     }
 
@@ -95,7 +102,59 @@ class FileCertificateTest {
                 .isInstanceOf(UnusableException.class);
     }
 
+    @Test
+    void keeps_a_valid_certificate_if_the_new_one_has_expired_or_has_another_name() throws Exception {
+        replaceWith(-1, "r.lab.example");
+        try (FileCertificate certificate = openForHost()) {
+            ServerKey before = certificate.pair();
+            replaceWith(-91, "r.lab.example");
+            awaitRefusal(certificate, "expired at");
+            replaceWith(-1, "other.lab.example");
+            awaitRefusal(certificate, "does not cover r.lab.example");
+            assertThat(certificate.pair()).isSameAs(before);
+        }
+    }
+
+    @Test
+    void loads_a_certificate_that_arrived_early_when_it_becomes_valid() throws Exception {
+        replaceWith(-1, "r.lab.example");
+        try (FileCertificate certificate = openForHost()) {
+            ServerKey early = replaceWith(1, "r.lab.example");
+            awaitRefusal(certificate, "not valid before");
+            clock.advance(Duration.ofDays(2));
+            Await.until("it is in use", () -> certificate.pair().chain().equals(early.chain()));
+            assertThat(certificate.activeAlerts()).isEmpty();
+        }
+    }
+
+    @Test
+    void starts_with_an_expired_certificate_and_raises_an_alert() throws Exception {
+        replaceWith(-91, "r.lab.example");
+        try (FileCertificate certificate = openForHost()) {
+            assertThat(certificate.activeAlerts()).extracting(Alert::key).containsExactly("certificate.expired");
+        }
+    }
+
+    /// The new certificate is valid for 90 days.
+    private ServerKey replaceWith(int daysUntilStart, String name) throws Exception {
+        ServerKey pair = new IssuingAuthority().issue(clock.instant().plus(daysUntilStart, ChronoUnit.DAYS), 90, name);
+        IssuingAuthority.writePem(pair, directory, "next").replace(files);
+        return pair;
+    }
+
+    private static void awaitRefusal(FileCertificate certificate, String reason) throws Exception {
+        Await.until(
+                "an alert says " + reason,
+                () -> certificate.activeAlerts().stream()
+                        .filter(alert -> alert.key().equals("certificate.not-reloaded"))
+                        .anyMatch(alert -> alert.what().contains(reason)));
+    }
+
+    private FileCertificate openForHost() throws UnusableException {
+        return FileCertificate.open(files.certificate(), files.key(), List.of("r.lab.example"), clock, POLL_INTERVAL);
+    }
+
     private FileCertificate open() throws UnusableException {
-        return FileCertificate.open(files.certificate(), files.key(), InstantSource.system(), POLL_INTERVAL);
+        return FileCertificate.open(files.certificate(), files.key(), List.of(), InstantSource.system(), POLL_INTERVAL);
     }
 }
