@@ -67,6 +67,7 @@ public final class NodeContext {
         this.clusterKey = clusterKey;
         this.closer = closer;
         audit = closer.add(AuditLog.open(StateDirectory.AUDIT.in(settings), time));
+        extensions.provide(AlertSource.class, audit);
         store = closer.add(ReplicatedStore.open(StateDirectory.STORE.in(settings), time));
         extensions.provide(AlertSource.class, Conflicts.watch(store));
         content = new NodeContent(contentStores(settings), time);

@@ -4,15 +4,20 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
 import org.carrel.base.json.Json;
@@ -25,7 +30,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each batch ends with an `fsync`, so a crash usually loses only the entries of the last few milliseconds. If the disk
 /// or the queue is full, entries go to the application log instead and are counted as lost.
-public final class AuditLog implements Audit, AutoCloseable {
+public final class AuditLog implements Audit, AlertSource, AutoCloseable {
+    private static final AlertType ENTRIES_LOST = AlertType.error(
+            "audit.entries-lost",
+            "could not write entries to the audit log, last at {time}: {cause}",
+            "fix the reported error. The missing entries are in the main log, in the lines `could not write audit log"
+                    + " entry`. This alert ends an hour after the last failure");
+    private static final Duration ALERT_PERIOD = Duration.ofHours(1);
+
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
     static final int MAX_QUEUED = 10_000;
     static final int MAX_VALUE_LENGTH = 300;
@@ -42,6 +54,9 @@ public final class AuditLog implements Audit, AutoCloseable {
     private final AtomicLong lost = new AtomicLong();
     private final Loop writer = Loop.of("audit", RETRY_DELAY, this::writeBatch);
     private volatile boolean closing;
+    private volatile Optional<Loss> lastLoss = Optional.empty();
+
+    private record Loss(Instant at, String cause) {}
 
     private AuditLog(RotatingAuditFile file, InstantSource time) {
         this.file = file;
@@ -81,6 +96,15 @@ public final class AuditLog implements Audit, AutoCloseable {
         return lost.get();
     }
 
+    /// The alert outlasts the failure, so that even a short gap in the log leads to a notification.
+    @Override
+    public List<Alert> activeAlerts() {
+        return lastLoss.stream()
+                .filter(loss -> time.instant().isBefore(loss.at().plus(ALERT_PERIOD)))
+                .map(loss -> ENTRIES_LOST.with("time", loss.at(), "cause", loss.cause()))
+                .toList();
+    }
+
     @Override
     public void close() throws IOException {
         closing = true;
@@ -118,6 +142,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     }
 
     private void recordLost(String line, String cause) {
+        lastLoss = Optional.of(new Loss(time.instant(), cause));
         lost.incrementAndGet();
         log.error("could not write audit log entry cause=\"{}\" entry={}", cause, line);
     }

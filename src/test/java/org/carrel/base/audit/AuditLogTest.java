@@ -249,6 +249,9 @@ class AuditLogTest {
             audit.note(entry("ben"));
             Await.until("both are counted", () -> audit.lost() == 2);
             assertThat(audit.written()).isZero();
+            assertThat(audit.activeAlerts()).hasSize(1);
+            clock.advance(Duration.ofHours(1));
+            assertThat(audit.activeAlerts()).isEmpty();
         }
     }
 }
