@@ -21,7 +21,7 @@ class GuideCommandsTest {
     private static final Path CLI = Path.of("docs/guide/cli.md");
     /// Matches `carrel`, followed by a command and its arguments.
     private static final Pattern COMMAND_LINE = Pattern.compile(
-            "(?m)(?:^|[ /`])carrel (?!carrel )((?:import |service (?=[iu])|pool |published (?=[a-z])|user )?[a-z][a-z-]*)(?:(?<!,) [^\\s`;#>&]+)*");
+            "(?m)(?:^|[ /`])carrel (?!carrel )((?:import |home (?=import)|service (?=[iu])|pool |published (?=[a-z])|user )?[a-z][a-z-]*)(?:(?<!,) [^\\s`;#>&]+)*");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]+");
     private static final Pattern LISTED = Pattern.compile("(?m)^  ([a-z-]+) {2,}");
     private static final Set<String> BUILD_SCRIPT_COMMANDS = Set.of("build", "test", "dist", "check-sources", "format");

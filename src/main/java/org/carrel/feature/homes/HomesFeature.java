@@ -1,5 +1,6 @@
 package org.carrel.feature.homes;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +41,7 @@ import org.carrel.feature.homes.api.ReplicaLocator;
 import org.carrel.feature.homes.api.SnapshotStatus;
 import org.carrel.feature.homes.api.StoredHomes;
 import org.carrel.feature.homes.cli.HomeCommand;
+import org.carrel.feature.homes.cli.HomeImportCommand;
 import org.carrel.feature.homes.legacy.LegacyHomes;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.homes.service.AutomaticMoves;
@@ -61,6 +63,7 @@ import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.homes.service.Replicator;
 import org.carrel.feature.homes.service.UnflushedHomes;
 import org.carrel.feature.homes.web.HomeResources;
+import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
@@ -90,7 +93,9 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
 
     @Override
     public List<Subcommand> commands(FeatureSet features) {
-        return List.of(new Subcommand("home", CommandGroup.ADMINISTRATORS, 80, HomeCommand::new));
+        return List.of(
+                new Subcommand("home", CommandGroup.ADMINISTRATORS, 80, HomeCommand::new),
+                Subcommand.unlisted("home import", () -> new HomeImportCommand(features)));
     }
 
     @Override
@@ -272,8 +277,22 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
                 views, nodes, node.settings.of(ReplicaSettings.SECTION).isPresent());
         node.extensions.provide(ReplicaLocator.class, replicas);
         node.extensions.provide(Failovers.class, replicas);
-        HomeResources resources = new HomeResources(service, replicas, nodes, views, node.users::canSignIn, node.audit);
+        HomeResources.Preparation preparation = user -> prepareHome(node, running.cluster(), user);
+        HomeResources resources =
+                new HomeResources(service, replicas, preparation, nodes, views, node.users::canSignIn, node.audit);
         running.web().addRoutes(resources.routes());
+    }
+
+    private static void prepareHome(NodeContext node, ClusterServices cluster, Owner user)
+            throws IOException, InterruptedException {
+        if (!cluster.roles().contains(Role.AGENT)
+                || node.settings.node().engine().isPresent())
+            throw new IOException(node.settings.node().name() + " stores no home directories; use another node");
+        try (Closeable _ = node.extensions.require(HomeGuard.class).use(user, true)) {
+            node.apps.processLauncher.awaitHome(user);
+        } catch (LaunchException unusable) {
+            throw new IOException(unusable.getMessage(), unusable);
+        }
     }
 
     @Override

@@ -47,6 +47,7 @@ import org.carrel.launch.storage.StoredCopies;
 /// | `.aside.<user>.<time>` | A former home or replica, which only root can enter. If it has a label, it waits to be
 /// returned to its owner. |
 /// | `.arriving.<user>` | A home that is being unpacked. |
+/// | `.importing.<user>` | A home that `HomeImport` is unpacking. |
 /// | `.folders/<name>` | A writable group folder. If it has a label, it is a home; see `FolderStorage`. |
 /// | `.labels` | See `HomeLabels`, `UidLabels` and `HomesStorage`. |
 public final class HomesDirectory implements StoredCopies {

@@ -227,7 +227,8 @@ class OpenApiTest {
     private TestRequest requestFor(Route route) {
         if (route.id().equals("startTestSession"))
             return FakeRevisions.sampleRequest(route).json("{\"app\":\"faithful\"}");
-        if (route.access() == AccessRule.LOCAL_SOCKET) return FakeRevisions.sampleRequest(route);
+        if (route.access() == AccessRule.LOCAL_SOCKET && !route.id().equals("prepareHome"))
+            return FakeRevisions.sampleRequest(route);
         TestRequest request =
                 TestRequest.of(route.method(), pathOf(route)).with(ApiProtocol.CSRF_HEADER, RestApiFixture.CSRF);
         if (route.id().equals("confirmClient"))

@@ -338,7 +338,8 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(new MachineAccountResources(agent, this::at).routes());
         routes.addAll(new MetadataResources(agent, this::at, audited::add).routes());
         routes.addAll(new QuotaResources(agent, agent, usage::timeByUser, grants, people, audited::add).routes());
-        routes.addAll(new HomeResources(Optional.of(homes), replicas, this::at, agent, people, audited::add).routes());
+        routes.addAll(new HomeResources(Optional.of(homes), replicas, _ -> {}, this::at, agent, people, audited::add)
+                .routes());
         routes.addAll(new MachineResources(pools, agent, audited::add, eventStreams).routes());
         routes.addAll(new PoolResources(pools, audited::add).routes());
         routes.addAll(ledger.routes());

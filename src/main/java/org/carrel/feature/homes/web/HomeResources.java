@@ -41,6 +41,7 @@ public final class HomeResources {
 
     private final Optional<HomeService> localHomes;
     private final Replicas replicas;
+    private final Preparation preparation;
     private final Nodes nodes;
     private final Views views;
     private final Predicate<UserId> canSignIn;
@@ -48,9 +49,16 @@ public final class HomeResources {
     /// The destination of each move that was requested through this node.
     private final Map<Owner, NodeName> moveDestinations = new LinkedHashMap<>();
 
+    public interface Preparation {
+        /// Creates the user's home on this node if the user has none, and schedules its replication.
+        /// @throws IOException if the home is on another node, or cannot be used
+        void prepare(Owner user) throws IOException, InterruptedException;
+    }
+
     public HomeResources(
             Optional<HomeService> localHomes,
             Replicas replicas,
+            Preparation preparation,
             Nodes nodes,
             Views views,
             Predicate<UserId> canSignIn,
@@ -58,6 +66,7 @@ public final class HomeResources {
         this.canSignIn = canSignIn;
         this.localHomes = localHomes;
         this.replicas = replicas;
+        this.preparation = preparation;
         this.nodes = nodes;
         this.views = views;
         this.audit = audit;
@@ -106,7 +115,24 @@ public final class HomeResources {
                         .fails(404, "the node or the user does not exist")
                         .fails(409, "the home directory cannot be moved right now")
                         .fails(503, "the destination node is not responding")
-                        .handledBy(this::move));
+                        .handledBy(this::move),
+                Route.post(HOME_PATH + "/prepare", "prepareHome", "Prepare a user's home directory for an import")
+                        .requires(AccessRule.LOCAL_SOCKET)
+                        .answersNoContent("the home directory exists on this node, and will be replicated")
+                        .fails(404, "the user does not exist")
+                        .fails(409, "the home directory is on another node, or cannot be used right now")
+                        .handledBy(this::prepare));
+    }
+
+    private Answer prepare(ApiCall apiCall) throws InterruptedException {
+        UserId user = apiCall.pathUser();
+        if (!canSignIn.test(user)) throw NotFoundErrors.userNotFound(apiCall, user);
+        try {
+            preparation.prepare(user);
+        } catch (IOException refused) {
+            throw apiCall.refuse(409, String.valueOf(refused.getMessage()));
+        }
+        return Answer.empty(204);
     }
 
     private Answer list(ApiCall apiCall) throws IOException, InterruptedException {
