@@ -41,6 +41,7 @@ record LocalHomeFiles(
         Owners owners,
         HomePaths homePaths,
         Optional<UidLabels> uidLabels,
+        ForeignHomes foreignHomes,
         UserFileDeleter removal)
         implements HomeFiles {
     private static final Logger log = LoggerFactory.getLogger(LocalHomeFiles.class);
@@ -69,7 +70,7 @@ record LocalHomeFiles(
         FileOwner owner = owners.of(user);
         if (!exists(home, owner)) return directory.labels().locked(user, () -> create(request, home, owner));
         HomeLabel label = checkedLabel(request);
-        if (separateUids) requireOwnedBy(home, user, owner);
+        if (separateUids) requireOwnedBy(home, request, owner);
         HomeLabel wanted = completed(label, request);
         if (wanted.equals(label)) return home;
         try {
@@ -105,7 +106,7 @@ record LocalHomeFiles(
         FileOwner owner = owners.of(request.user());
         if (!exists(home, owner)) throw new IOException(home + " is not a directory");
         checkedLabel(request);
-        if (separateUids) requireOwnedBy(home, request.user(), owner);
+        if (separateUids) requireOwnedBy(home, request, owner);
         return Optional.of(home);
     }
 
@@ -144,7 +145,8 @@ record LocalHomeFiles(
 
     /// Checks that the user's current uid owns the home directory. After a change to the setting
     /// `sessions.accounts`, or a copy from another machine, the files may belong to another uid.
-    private static void requireOwnedBy(Path home, Owner user, FileOwner owner) throws IOException {
+    private void requireOwnedBy(Path home, HomeRequest request, FileOwner owner) throws IOException {
+        Owner user = request.user();
         int present = (int) Files.getAttribute(home, "unix:uid");
         if (present == owner.uid()) return;
         Optional<OwnedDirectory> wrong = OwnedDirectory.read(home, user, Kind.HOME)
@@ -158,8 +160,19 @@ record LocalHomeFiles(
                     + " files to the system account, run: carrel accounts --adopt");
         if (Uids.isInCarrelRange(owner.uid())
                 && SystemAccounts.of(present).filter(Account::isPersonal).isPresent())
-            throw new IOException(home + " is owned by a system account (uid " + present
-                    + "); in sessions.accounts, assign that account to the user " + user);
+            throw foreignHomes.refuse(
+                    home,
+                    present,
+                    home + " is owned by a system account (uid " + present
+                            + "); in sessions.accounts, assign that account to the user " + user);
+        if (!request.keepsFiles()) return;
+        if (!foreignHomes.isUsable(home, owner))
+            throw foreignHomes.refuse(
+                    home,
+                    present,
+                    home + " is owned by uid " + present + ", so " + user + " cannot write to it. An administrator"
+                            + " can move the directory away, and then import it with: carrel home import");
+        foreignHomes.forget(home);
     }
 
     @Override

@@ -62,6 +62,7 @@ public final class LocalUserFiles implements UserFiles {
     private final HomesStorage storage;
     private final Optional<StorageTrialWatch> trial;
     private final Optional<WrongOwners> wrongOwners;
+    private final ForeignHomes foreignHomes;
     private final HomesDirectory directory;
     private final Optional<UidLabels> uidLabels;
     private final GroupDirectories groupDirectories;
@@ -92,13 +93,21 @@ public final class LocalUserFiles implements UserFiles {
         this.storage = new HomesStorage(directories);
         this.trial = uids.map(_ -> new StorageTrialWatch(directories));
         this.wrongOwners = uids.map(assigned -> new WrongOwners(directories, assigned));
+        this.foreignHomes = new ForeignHomes(directories);
         this.directory =
                 new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner, this::homePath, timeouts);
         this.uidLabels = uids.map(assigned -> new UidLabels(assigned, directory, this::owner));
         this.groupDirectories =
                 new GroupDirectories(directories, directory, carrelUid, GroupDirectories::isSystemGroup);
         this.homes = new LocalHomeFiles(
-                directories.homes(), directory, uids.isPresent(), this::owner, this::homePath, uidLabels, removal);
+                directories.homes(),
+                directory,
+                uids.isPresent(),
+                this::owner,
+                this::homePath,
+                uidLabels,
+                foreignHomes,
+                removal);
         this.replicas = new RsyncReplicas(directory, this::owner);
     }
 
@@ -152,7 +161,8 @@ public final class LocalUserFiles implements UserFiles {
 
     private boolean checkOwners() {
         try {
-            if (wrongOwners.isPresent()) ownerProblem = wrongOwners.get().lockAll();
+            if (wrongOwners.isPresent())
+                ownerProblem = wrongOwners.get().lockAll().or(foreignHomes::problem);
         } catch (IOException | IllegalArgumentException failed) {
             log.warn("could not check the uids of the home directories cause={}", failed.toString());
         }
@@ -336,7 +346,7 @@ public final class LocalUserFiles implements UserFiles {
     }
 
     private Optional<Alert> identityOrOwnerProblem() throws IOException {
-        if (!isRefused && ownerProblem.isEmpty()) return Optional.empty();
+        if (!isRefused && ownerProblem.isEmpty() && foreignHomes.isEmpty()) return Optional.empty();
         try {
             timed(directories.homes(), START_TIMEOUT, () -> open() && checkOwners());
             return ownerProblem;
@@ -351,6 +361,7 @@ public final class LocalUserFiles implements UserFiles {
         // A sleeping starter reports no problems.
         return timeouts.hungPaths(Duration.ZERO).isEmpty()
                 && ownerProblem.isEmpty()
+                && foreignHomes.isEmpty()
                 && trial.flatMap(StorageTrialWatch::problem).isEmpty();
     }
 

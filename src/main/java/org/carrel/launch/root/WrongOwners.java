@@ -107,12 +107,17 @@ public final class WrongOwners {
 
     private Optional<Alert> alert(List<OwnedDirectory> wrong) {
         if (wrong.isEmpty()) return Optional.empty();
-        String names = wrong.stream()
-                .map(it -> it.path().getFileName().toString())
+        String names = names(wrong.stream().map(OwnedDirectory::path).toList());
+        return Optional.of(WRONG_UID.with("directory", directories.homes(), "names", names));
+    }
+
+    /// Lists the names of the first directories for an alert.
+    static String names(List<Path> paths) {
+        String names = paths.stream()
+                .map(it -> it.getFileName().toString())
                 .sorted()
                 .limit(MAX_NAMES)
                 .collect(Collectors.joining(", "));
-        String more = wrong.size() > MAX_NAMES ? " and " + (wrong.size() - MAX_NAMES) + " more" : "";
-        return Optional.of(WRONG_UID.with("directory", directories.homes(), "names", names + more));
+        return paths.size() > MAX_NAMES ? names + " and " + (paths.size() - MAX_NAMES) + " more" : names;
     }
 }

@@ -257,6 +257,34 @@ class HomesStorageTest {
         assertThat(save(files, shared, ADA)).isEqualTo(ada);
     }
 
+    @ParameterizedTest(name = "owned by uid {0}")
+    @ValueSource(ints = {0, 54_321})
+    void a_home_that_was_copied_in_is_refused_and_reported_until_it_is_moved_away(int uid) throws Exception {
+        LocalUserFiles files = start(local);
+        shell("mkdir -m 755 state/homes/ada; touch state/homes/ada/notes; chown -R " + uid + " state/homes/ada");
+        assertThatThrownBy(() -> files.awaitHome(request(ADA))).hasMessageEndingWith("carrel home import");
+        assertThat(files.isIdle()).isFalse();
+        assertThat(files.storageProblem().orElseThrow().what()).endsWith(": ada");
+        assertThat(files.storageProblem().orElseThrow().next()).contains("carrel home import");
+
+        shell("mv state/homes/ada old");
+        assertThat(files.storageProblem()).isEmpty();
+        save(files, local, ADA);
+    }
+
+    @Test
+    void a_home_of_another_owner_is_accepted_if_the_user_can_write_to_it_even_on_a_full_disk() throws Exception {
+        try (SmallDisk disk = new SmallDisk(local.homes())) {
+            LocalUserFiles files = start(local);
+            int ada = save(files, local, ADA);
+            disk.fill();
+            files.awaitHome(request(ADA));
+            shell("chown 54321:" + ada + " state/homes/ada; chmod 770 state/homes/ada");
+            files.awaitHome(request(ADA));
+            assertThat(files.storageProblem()).isEmpty();
+        }
+    }
+
     /// Returns the uid that owns Ada's files and is now assigned to Ben.
     private int swapUids() throws Exception {
         LocalUserFiles files = start(shared);
