@@ -34,7 +34,9 @@ public enum RosterColumnHeading {
             "compte",
             "usuario",
             "nombre de usuario",
-            "nome utente"),
+            "nome utente",
+            "gebruikersnaam",
+            "inlognaam"),
     /// A user ID. If the class list has no `USER` column, this column supplies the user name. Otherwise, the ID is
     /// internal to the learning platform and is ignored.
     USER_ID("user id", "uid", "benutzer-id"),
@@ -57,7 +59,8 @@ public enum RosterColumnHeading {
             "número de id",
             "matricule",
             "matrícula",
-            "matricola"),
+            "matricola",
+            "studentnummer"),
     EMAIL(
             "mail",
             "e-mail",
@@ -77,7 +80,8 @@ public enum RosterColumnHeading {
             "correo electrónico",
             "dirección de correo",
             "dirección de correo electrónico",
-            "indirizzo e-mail"),
+            "indirizzo e-mail",
+            "e-mailadres"),
     FIRST_NAME(
             "first name",
             "first names",
@@ -90,7 +94,9 @@ public enum RosterColumnHeading {
             "prénom",
             "prénoms",
             "nombres",
-            "nombre de pila"),
+            "nombre de pila",
+            "voornaam",
+            "roepnaam"),
     LAST_NAME(
             "last name",
             "surname",
@@ -101,7 +107,8 @@ public enum RosterColumnHeading {
             "nom de famille",
             "apellido",
             "apellidos",
-            "cognome"),
+            "cognome",
+            "achternaam"),
     /// The full name, with two exceptions. If the class list has `FIRST_NAME` but no `LAST_NAME`, this column is
     /// read as the last name. In the reverse case, it is read as the first name.
     NAME(
@@ -125,7 +132,12 @@ public enum RosterColumnHeading {
             "nombre completo",
             "apellidos y nombre",
             "apellidos, nombre",
-            "alumno"),
+            "alumno",
+            "nome",
+            "nome completo",
+            "nome e cognome",
+            "naam",
+            "volledige naam"),
     GROUPS(
             "group",
             "groups",
@@ -136,6 +148,9 @@ public enum RosterColumnHeading {
             "grupo",
             "grupos",
             "gruppo",
+            "gruppi",
+            "groep",
+            "groepen",
             "group name",
             "group code",
             "lab group",

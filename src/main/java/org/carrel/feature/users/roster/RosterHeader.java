@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.domain.user.MailAddress;
@@ -14,12 +15,14 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.feature.users.roster.RosterTable.Row;
 
 /// Maps the columns of a class list to column types.
-/// @param positions the column indexes for each type. Only `GROUPS` can have more than one index
+/// @param positions the column indexes for each type. Only `GROUPS` and `LAST_NAME` can have several
 record RosterHeader(Row row, Map<RosterColumnHeading, List<Integer>> positions) {
     /// Matches the titles of columns that hold the email address of someone other than the student, such as a
     /// parent. The student's invitation must not go to that address.
     private static final Pattern OTHER_PERSON = Pattern.compile(
             "(?i)parent|guardian|instructor|teacher|lecturer|advis[eo]r|supervisor|tutor|eltern|dozent|betreuer|enseignant");
+    /// Dutch lists have a separate column for the first part of a last name, such as "van der".
+    private static final Pattern LAST_NAME_PREFIX = Pattern.compile("(?i)(tussen|voor)voegsels?");
 
     /// Returns the number of distinct column types whose titles appear in the row, or 0 if the row cannot be a
     /// header.
@@ -43,6 +46,7 @@ record RosterHeader(Row row, Map<RosterColumnHeading, List<Integer>> positions) 
                 .toList());
         positions.values().removeIf(List::isEmpty);
         reassign(positions, RosterColumnHeading.USER_ID, RosterColumnHeading.USER);
+        positions.computeIfPresent(RosterColumnHeading.LAST_NAME, (_, last) -> withPrefix(row, last));
         if (!positions.containsKey(RosterColumnHeading.EMAIL))
             IntStream.range(0, row.cells().size())
                     .filter(at ->
@@ -62,7 +66,10 @@ record RosterHeader(Row row, Map<RosterColumnHeading, List<Integer>> positions) 
 
     /// @return `""` if the table has no such column
     String cell(Row of, RosterColumnHeading column) {
-        return has(column) ? of.cell(positionsOf(column).getFirst()) : "";
+        return positionsOf(column).stream()
+                .map(of::cell)
+                .filter(cell -> !cell.isEmpty())
+                .collect(Collectors.joining(" "));
     }
 
     /// Returns the columns for the import preview. A column without a title is named by its position.
@@ -87,6 +94,13 @@ record RosterHeader(Row row, Map<RosterColumnHeading, List<Integer>> positions) 
                 positions.computeIfAbsent(column.get(), _ -> new ArrayList<>()).add(at);
         }
         return positions;
+    }
+
+    private static List<Integer> withPrefix(Row row, List<Integer> lastName) {
+        IntStream prefix = IntStream.range(0, row.cells().size())
+                .filter(at -> LAST_NAME_PREFIX.matcher(row.cell(at)).matches())
+                .limit(1);
+        return Stream.concat(prefix.boxed(), lastName.stream()).toList();
     }
 
     private static void reassign(

@@ -53,7 +53,26 @@ record RosterTable(List<Row> above, Row header, List<Row> body) {
                 best = Optional.of(new RosterTable(rows.subList(0, i), rows.get(i), rows.subList(i + 1, rows.size())));
             }
         }
-        return best;
+        return best.or(() -> SEPARATORS.stream()
+                .flatMap(separator -> withUnknownTitles(rows(text, separator)).stream())
+                .findFirst());
+    }
+
+    /// Recognizes a table in any language by its shape: a row of titles, and then one address in each row.
+    /// With two addresses in a row, one of them could be a parent's.
+    private static Optional<RosterTable> withUnknownTitles(List<Row> rows) {
+        if (rows.size() < 2) return Optional.empty();
+        Row header = rows.getFirst();
+        List<Row> body = rows.subList(1, rows.size());
+        boolean isTable = header.nonEmptyCells().size() > 1
+                && header.cells().size() <= MAX_COLUMNS
+                && !header.text().contains("@")
+                && body.getFirst().hasAddress()
+                && body.getFirst().cells().size() == header.cells().size()
+                && body.stream()
+                        .map(Row::text)
+                        .allMatch(text -> text.indexOf('@') == text.lastIndexOf('@'));
+        return isTable ? Optional.of(new RosterTable(List.of(), header, body)) : Optional.empty();
     }
 
     /// Parses the rows. If a quote is never closed, all quotes are treated as ordinary characters, so that the rest

@@ -61,6 +61,27 @@ class RosterTest {
         assertBothPeople(read(text));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        Matricola;Cognome;Nome;Email                  | 123456;Rossi;Mario;ada@uni.example | Mario Rossi
+        Voornaam;Tussenvoegsel;Achternaam;E-mailadres | Jan;van der;Berg;ada@uni.example   | Jan van der Berg
+        Voornaam;Tussenvoegsel;Achternaam;E-mailadres | Jan;;Smit;ada@uni.example          | Jan Smit
+        Etunimi;Sukunimi;Sähköposti                   | Aino;Virtanen;ada@uni.example      | ''
+        """)
+    void a_list_in_another_language_gives_the_address_and_the_known_names(String header, String row, String name)
+            throws Exception {
+        Roster roster = read(header + "\n" + row + "\n");
+        assertThat(roster.people()).extracting(Person::user).containsExactly(new UserId("ada"));
+        assertThat(roster.people().getFirst().profile().name()).isEqualTo(name);
+        assertThat(roster.skipped()).isEmpty();
+    }
+
+    @Test
+    void does_not_guess_between_two_address_columns_with_unknown_titles() {
+        assertThatThrownBy(() -> read("Huoltaja;Oppilas\nparent@home.example;ada@uni.example\n"))
+                .hasMessageContaining("has no header row");
+    }
+
     @Test
     void derives_the_user_name_from_the_real_name_if_there_is_no_email_address() throws Exception {
         assertThat(read("Vorname;Nachname\nAnna Maria;von der Heide\nJosé;Núñez\n")
