@@ -50,6 +50,12 @@ final class AttachmentReader {
                     AppKeys.RSERVER,
                     "requires the setting `accounts`, which maps users to system accounts. Example: {ada:"
                             + " alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}");
+        if (accounts.stream()
+                .flatMap(rule -> rule.accounts().values().stream())
+                .anyMatch(SystemAccountMapping::hasAffix))
+            section.error(
+                    AppKeys.ACCOUNTS,
+                    "cannot contain a pattern with a prefix or a suffix; list these users by name");
         if (server.isEmpty()
                 || key.isEmpty()
                 || accounts.filter(rule -> !rule.isEmpty()).isEmpty()) return Optional.empty();

@@ -116,7 +116,8 @@ public final class CoreKeys {
             .scope(SettingScope.LOCAL)
             .help("A mapping from Carrel users to the [Linux accounts](security.md#use-system-accounts) under"
                     + " which their sessions run, such as `{ada: alovelace, \"*\": \"*\"}`. The entry `\"*\": \"*\"`"
-                    + " maps every other user to the account with the same name.");
+                    + " maps every other user to the account with the same name, and `\"*\": \"jupyter-*\"` adds a"
+                    + " prefix to the name.");
     static final Setting<String> SESSIONS_PAM_SERVICE = SESSIONS.declare(
                     "pam-service", parsedBy(PamSettings.SERVICE_FORMAT))
             .scope(SettingScope.LOCAL)

@@ -51,6 +51,7 @@ import org.carrel.server.users.RemoteUserStatuses;
 import org.carrel.server.users.RemoteUsersFiles;
 import org.carrel.server.users.SessionTokenRefresher;
 import org.carrel.server.users.SessionUserMonitor;
+import org.carrel.server.users.SystemAccountNames;
 import org.carrel.server.users.TokenProviders;
 
 /// Opens the users file, the user registry, the identity providers and authentication.
@@ -61,6 +62,7 @@ public final class UserServices {
     public final CombinedUsers directory;
     public final UserStatuses statuses;
     public final UserService administration;
+    public final SystemAccountNames systemAccounts;
     public final Auth auth;
     final ProviderSignIn providers;
     final TokenProviders tokenProviders;
@@ -95,7 +97,15 @@ public final class UserServices {
         legacy.add(new LegacyUids(registry));
         directory = new CombinedUsers(file, registry);
         statuses = new UserStatuses(registry, this::statusOf, () -> directory.version() + remoteStatuses.version());
-        enrolments = new ProviderEnrolments(registry, file, namesOnOtherNodes, groupMappings(settings), time);
+        systemAccounts = new SystemAccountNames(settings.sessions().accounts());
+        List<ProviderSettings> configured = settings.signIn().providers();
+        enrolments = new ProviderEnrolments(
+                registry,
+                file,
+                namesOnOtherNodes,
+                (name, claims) -> systemAccounts.isTakenFor(name, claims, configured),
+                groupMappings(settings),
+                time);
         passwordProviders = unopened.open(settings.signIn().providers(), time);
         HeaderProviders proxies = new HeaderProviders(settings.signIn().providers());
         administration = new UserService(

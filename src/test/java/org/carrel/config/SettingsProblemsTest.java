@@ -566,6 +566,19 @@ class SettingsProblemsTest {
     }
 
     @Test
+    void only_sessions_accounts_accepts_a_pattern_with_a_prefix() {
+        assertThat(findings("""
+                sessions: {accounts: {"*": "jupyter-*"}}
+                apps:
+                  a: {kind: rstudio, rserver: /s, secure-cookie-key: /k, accounts: {"*": "jupyter-*"}}
+                """))
+                .filteredOn(line -> line.contains("error:"))
+                .singleElement()
+                .asString()
+                .contains("apps.a.accounts cannot contain a pattern");
+    }
+
+    @Test
     void the_second_range_of_uids_must_be_above_the_gids_of_group_folders() {
         assertThat(findings("sessions: {extra-uids: 80000-120000}").toString())
                 .contains("sessions.extra-uids must start at 100000", "group folders");

@@ -39,6 +39,7 @@ import org.carrel.peer.legacy.LegacyUsers;
 /// cookies.
 public final class AuthNode {
     public final Set<UserId> namedInSettings = new HashSet<>();
+    public final Set<UserId> withSystemAccount = new HashSet<>();
     public final MemoryDisk disk;
     public final ReplicatedStore store;
     public final UserRegistry registry;
@@ -79,6 +80,7 @@ public final class AuthNode {
                 users,
                 auth.groupInvitations(),
                 namedInSettings::contains,
+                withSystemAccount::contains,
                 _ -> Optional.empty(),
                 (_, _) -> false,
                 clock);

@@ -68,6 +68,7 @@ public final class RegisteredUsers {
                     userService,
                     auth.groupInvitations(),
                     _ -> false,
+                    _ -> false,
                     unused,
                     this::isResetCurrent,
                     clock);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.carrel.auth.Account;
 import org.carrel.auth.Enrolments;
@@ -38,23 +39,37 @@ public final class ProviderEnrolments implements Enrolments, AlertSource {
     private final UserRegistry registry;
     private final UserDirectory usersFile;
     private final RemoteUserNames remoteNames;
+    private final BiPredicate<UserId, Claims> takesSystemAccount;
     private volatile Map<ProviderId, GroupMapping> groups;
     private volatile Predicate<ProviderId> isWithdrawn = _ -> false;
     private final InstantSource clock;
     private final MissingGroupsAlerts missingGroups;
 
-    /// @param usersFile the users file, whose names are not available to new users
-    /// @param remoteNames checks a new name against the users files of other nodes
-    /// @param groups the group mapping of each provider
+    /// Creates enrolments for a node that maps no user to a system account.
     public ProviderEnrolments(
             UserRegistry registry,
             UserDirectory usersFile,
             RemoteUserNames remoteNames,
             Map<ProviderId, GroupMapping> groups,
             InstantSource clock) {
+        this(registry, usersFile, remoteNames, (_, _) -> false, groups, clock);
+    }
+
+    /// @param usersFile the users file, whose names are not available to new users
+    /// @param remoteNames checks a new name against the users files of other nodes
+    /// @param takesSystemAccount tests whether a new user could get the system account of another person
+    /// @param groups the group mapping of each provider
+    public ProviderEnrolments(
+            UserRegistry registry,
+            UserDirectory usersFile,
+            RemoteUserNames remoteNames,
+            BiPredicate<UserId, Claims> takesSystemAccount,
+            Map<ProviderId, GroupMapping> groups,
+            InstantSource clock) {
         this.registry = registry;
         this.usersFile = usersFile;
         this.remoteNames = remoteNames;
+        this.takesSystemAccount = takesSystemAccount;
         this.groups = Map.copyOf(groups);
         this.clock = clock;
         missingGroups = new MissingGroupsAlerts(clock);
@@ -113,6 +128,13 @@ public final class ProviderEnrolments implements Enrolments, AlertSource {
                     "full",
                     "The maximum number of users has been reached. Ask"
                             + " an administrator to remove unused accounts."));
+        if (holder.isEmpty() && takesSystemAccount.test(name, claims)) {
+            LOG.warn(
+                    "refused a new user, because the user name leads to an existing system account; if the account"
+                            + " belongs to this user, list the user by name in sessions.accounts user={}",
+                    name);
+            return Optional.of(NAME_TAKEN);
+        }
         return holder.isPresent() ? Optional.empty() : checkRemoteNames(name);
     }
 

@@ -173,7 +173,7 @@ public final class QuotasFeature implements Feature {
                 users.administration.profiles(),
                 users.file::accounts,
                 node.extensions.require(HomeLocator.class),
-                user -> node.settings.sessions().accounts().accountOf(user).isPresent(),
+                users.systemAccounts::mayHaveAccount,
                 node.extensions.find(CollectedWork.class).orElse(Set::of));
         TermService terms = node.closer.add(new TermService(new TermService.Parts(
                 members,

@@ -2,7 +2,6 @@ package org.carrel.feature.slurm;
 
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.stream.Stream;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
@@ -22,19 +21,12 @@ record JobNames(String installation, SystemAccountMapping accounts) {
                 : Optional.empty();
     }
 
-    /// Carrel puts `_` before a name that starts with a digit, and the system account may lack that prefix.
     boolean isAccountOf(UserId user, String account) {
-        return accounts.accountOf(user)
-                .filter(name ->
-                        name.equals(account) || (name.equals(user.value()) && account.equals(user.externalName())))
-                .isPresent();
+        return accounts.assigns(user, account);
     }
 
     /// Returns a user for whom the starter would run commands with this system account.
     Optional<UserId> userOf(String account) {
-        return Stream.concat(Stream.of(account), accounts.accounts().keySet().stream())
-                .flatMap(name -> UserId.ofTyped(name).stream())
-                .filter(user -> isAccountOf(user, account))
-                .findFirst();
+        return accounts.userOf(account);
     }
 }

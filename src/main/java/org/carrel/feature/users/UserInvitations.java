@@ -45,18 +45,21 @@ public final class UserInvitations {
     private final UserService users;
     private final GroupInvitations groupLinks;
     private final Predicate<UserId> hasRightsByName;
+    private final Predicate<UserId> takesSystemAccount;
     private final UnusedAccounts unused;
     private final BiPredicate<UserId, String> isResetCurrent;
     private final InstantSource clock;
 
     /// @param hasRightsByName tests whether the settings grant permissions to a user name. A new user who chose
     ///     that name would inherit those permissions
+    /// @param takesSystemAccount tests whether a user name leads to an existing system account
     /// @param isResetCurrent checks the stamp of an invitation from [#createForReset]
     public UserInvitations(
             Signer signer,
             UserService users,
             GroupInvitations groupLinks,
             Predicate<UserId> hasRightsByName,
+            Predicate<UserId> takesSystemAccount,
             UnusedAccounts unused,
             BiPredicate<UserId, String> isResetCurrent,
             InstantSource clock) {
@@ -66,6 +69,7 @@ public final class UserInvitations {
         this.users = users;
         this.groupLinks = groupLinks;
         this.hasRightsByName = hasRightsByName;
+        this.takesSystemAccount = takesSystemAccount;
         this.clock = clock;
     }
 
@@ -145,7 +149,7 @@ public final class UserInvitations {
                 if (wanted.isEmpty())
                     yield new Outcome.Refused(Message.of(
                             "invitation.invalid-name", "Choose a user name that consists of letters and digits."));
-                if (user.isEmpty() && users.wasUsed(wanted.get()) && hasRightsByName.test(wanted.get()))
+                if (user.isEmpty() && inheritsAccess(wanted.get()))
                     yield new Outcome.Refused(
                             Message.plain("This user name is not available. Choose a different name."));
                 Optional<Message> weak = PasswordHash.checkStrength(password, wanted.get());
@@ -158,6 +162,11 @@ public final class UserInvitations {
                                 : users.add(wanted.get(), Optional.of(hash), Set.of(read.orElseThrow()[1])));
             }
         };
+    }
+
+    /// The settings may list a new name in advance, but a system account already has an owner.
+    private boolean inheritsAccess(UserId name) {
+        return (users.wasUsed(name) && hasRightsByName.test(name)) || takesSystemAccount.test(name);
     }
 
     private Outcome acceptAsStudent(String[] fields, PasswordHash hash) throws IOException, InterruptedException {

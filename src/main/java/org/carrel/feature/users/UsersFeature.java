@@ -32,6 +32,7 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.UserServices;
 import org.carrel.server.WebServices;
+import org.carrel.server.users.SystemAccountNames;
 import org.carrel.session.Authors;
 import org.carrel.web.page.Tab;
 
@@ -71,6 +72,7 @@ public final class UsersFeature implements Feature {
                     core.administration,
                     auth.groupInvitations(),
                     hasRights,
+                    name -> takesSystemAccount(node, name),
                     new ClusterUnusedAccounts(running.cluster().views, running.cluster().nodes),
                     resets::isCurrent,
                     node.time);
@@ -141,7 +143,19 @@ public final class UsersFeature implements Feature {
                 || node.apps.configured.entries().stream().anyMatch(entry -> lists(entry.app(), name))
                 || node.apps.configured.machines().stream()
                         .anyMatch(app -> app.audience().lists(name))
-                || node.settings.sessions().accounts().accountOf(name).isPresent();
+                || node.users.systemAccounts.mayHaveAccount(name)
+                || takesAttachedAccount(node, name);
+    }
+
+    private static boolean takesSystemAccount(NodeContext node, UserId name) {
+        return node.users.systemAccounts.isTaken(name) || takesAttachedAccount(node, name);
+    }
+
+    /// An app that is attached to a running RStudio Server has its own `accounts` setting.
+    private static boolean takesAttachedAccount(NodeContext node, UserId name) {
+        return node.apps.configured.entries().stream()
+                .flatMap(entry -> entry.app().attachment().stream())
+                .anyMatch(attachment -> new SystemAccountNames(attachment.accounts()).isTaken(name));
     }
 
     private static boolean lists(App app, UserId name) {

@@ -105,22 +105,34 @@ public record SessionAccounts(SystemAccountMapping rule, Uids uids, Path homes) 
         return systemAccount(rule, user);
     }
 
-    static Optional<Account> systemAccount(SystemAccountMapping rule, Owner user) throws IOException {
-        Optional<String> name = user instanceof UserId ? rule.accountOf(user) : Optional.empty();
-        if (name.isEmpty()) return Optional.empty();
-        Optional<Account> account = SystemAccounts.find(name.get());
-        // Carrel puts `_` before a name that starts with a digit, such as a student number.
-        if (account.isEmpty() && user instanceof UserId person && name.get().equals("_" + person.externalName()))
-            account = SystemAccounts.find(person.externalName());
+    /// Looks up the system account that `rule` assigns to the user. The machine's name services may block.
+    /// @throws IOException if the lookup fails, or if the user cannot use the account
+    public static Optional<Account> systemAccount(SystemAccountMapping rule, Owner user) throws IOException {
+        List<String> names = user instanceof UserId person ? rule.accountNamesOf(person) : List.of();
+        if (names.isEmpty()) return Optional.empty();
+        Optional<Account> account = Optional.empty();
+        for (String name : names) if (account.isEmpty()) account = SystemAccounts.find(name);
+        if (account.isEmpty() && rule.usesPattern(user)) account = findIgnoringCase(names.getLast(), user);
         if (account.isEmpty() && rule.listsExplicitly(user))
-            throw new IOException("sessions.accounts assigns the system account " + name.get() + " to " + user
+            throw new IOException("sessions.accounts assigns the system account " + names.getFirst() + " to " + user
                     + ", but that account does not exist on this node; create the account, or change the setting");
         if (account.isPresent() && !account.get().isPersonal())
-            throw new IOException("the account " + name.get() + " has uid "
+            throw new IOException("the account " + account.get().name() + " has uid "
                     + account.get().uid() + ", which is outside the range for regular users. The uid must be at least "
                     + SystemAccounts.MIN_UID
                     + " and not below UID_MIN in /etc/login.defs; assign a different account to " + user
                     + " in sessions.accounts");
         return account;
+    }
+
+    /// User names are lower case, but an account such as `Anna.B` is found only by its exact name.
+    private static Optional<Account> findIgnoringCase(String name, Owner user) throws IOException {
+        List<String> spellings = SystemAccounts.localSpellingsOf(name);
+        if (spellings.size() > 1)
+            throw new IOException("the system accounts " + String.join(" and ", spellings)
+                    + " differ only in case; assign one of them to " + user + " in sessions.accounts");
+        return spellings.isEmpty()
+                ? Optional.empty()
+                : SystemAccounts.find(spellings.getFirst()).filter(Account::isPersonal);
     }
 }

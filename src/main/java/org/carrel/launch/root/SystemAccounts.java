@@ -12,6 +12,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -88,6 +89,15 @@ public final class SystemAccounts {
                         + "); try again later");
             return failed == 0 && found.get(ADDRESS, 0).address() != 0 ? account(entry) : Optional.empty();
         });
+    }
+
+    /// Returns the names in `/etc/passwd` that equal this name, ignoring case. Other sources cannot be listed.
+    static List<String> localSpellingsOf(String name) throws IOException {
+        return Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1).stream()
+                .map(line -> line.substring(0, Math.max(0, line.indexOf(':'))))
+                .filter(name::equalsIgnoreCase)
+                .distinct()
+                .toList();
     }
 
     /// Returns whether the uid is in the range for personal accounts, without looking up the account.

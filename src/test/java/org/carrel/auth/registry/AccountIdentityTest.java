@@ -127,6 +127,15 @@ class AccountIdentityTest {
     }
 
     @Test
+    void a_class_link_refuses_a_new_name_that_leads_to_a_system_account() throws Exception {
+        one.withSystemAccount.add(ADA);
+        String link =
+                one.invitations.createForGroup("class", 30, Duration.ofDays(1)).code();
+        assertThat(one.invitations.accept(link, "Ada", "a student's own password"))
+                .isInstanceOf(UserInvitations.Outcome.Refused.class);
+    }
+
+    @Test
     void a_user_who_left_the_users_file_can_be_removed_and_handed_over() throws Exception {
         one.addToUsersFile(ADA);
         AccountId inFile = one.registry.idOf(ADA);

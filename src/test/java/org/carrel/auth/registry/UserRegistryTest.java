@@ -104,6 +104,15 @@ class UserRegistryTest {
     }
 
     @Test
+    void a_system_account_blocks_the_name_only_for_a_new_user() throws Exception {
+        enrol(claims("1", "ada"));
+        var guarded = new ProviderEnrolments(
+                registry, _ -> Optional.empty(), _ -> elsewhere, (_, _) -> true, Map.of(), clock);
+        assertThat(guarded.enrol(claims("1", "ada"))).isInstanceOf(Enrolled.Accepted.class);
+        assertThat(guarded.enrol(claims("2", "ben"))).isInstanceOf(Enrolled.Refused.class);
+    }
+
+    @Test
     void rejects_a_name_that_is_already_taken() throws Exception {
         enrol(claims("1", "ada"));
         assertThat(enrol(claims("2", "Ada"))).isInstanceOf(Enrolled.Refused.class);

@@ -65,6 +65,27 @@ class SessionAccountsTest {
         assertThat(everybody.of(new UserId(ACCOUNT)).isPersonal()).isTrue();
     }
 
+    @Test
+    void a_pattern_finds_the_account_also_if_its_name_has_capital_letters() throws Exception {
+        assertThat(with(Map.of("*", "carrel-t-*")).home(new UserId("lovelace"))).isEqualTo(homes.resolve(ACCOUNT));
+        String capitals = "carrel-t-Anna.B";
+        RStudioServerDouble.makeAccount(capitals, homes);
+        try {
+            assertThat(with(Map.of("*", "*")).home(new UserId("carrel-t-anna.b")))
+                    .isEqualTo(homes.resolve(capitals));
+            assertThat(with(Map.of("*", "carrel-t-*")).of(new UserId("anna.b")).name())
+                    .isEqualTo(capitals);
+        } finally {
+            RStudioServerDouble.removeAccount(capitals);
+        }
+    }
+
+    @Test
+    void a_pattern_never_gives_a_reserved_account() {
+        assertThatThrownBy(() -> with(Map.of("*", "dae*")).of(new UserId("mon")))
+                .hasMessageContaining("outside the range for regular users");
+    }
+
     /// An app may have the same name as a user.
     @Test
     void a_service_never_gets_a_users_system_account() throws Exception {

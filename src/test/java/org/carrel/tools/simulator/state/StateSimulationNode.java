@@ -112,6 +112,7 @@ final class StateSimulationNode {
                 users,
                 auth.groupInvitations(),
                 _ -> false,
+                _ -> false,
                 _ -> Optional.empty(),
                 (_, _) -> false,
                 clock);
