@@ -9,7 +9,7 @@ RECORDERS='record-release survival-picture'
 # the cache, or a conda environment, or they would overload the machine together.
 SERIAL='ordinary-week sleep swap full-node random-faults
 kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines-mixed
-package tutorial setup
+package tutorial setup from-jupyterhub
 editors rstudio rstudio-class rstudio-drain
 pins pin-chain'
 # These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
@@ -518,6 +518,9 @@ scenario_tutorial() { need_dist && need_packages pebble && script src/test/packa
 
 # Set up a server with three commands on a fresh Debian 12, and add two machines with one command each.
 scenario_setup() { need_dist && need_packages pebble && script src/test/package/setup "$CACHE/debian"; }
+
+# Move a hub with 30 users by the commands of docs/guide/from-jupyterhub.md: in place, and by copying the homes.
+scenario_from_jupyterhub() { need_dist && script src/test/package/jupyterhub "$CACHE/debian" ${small:+keep}; }
 
 # Install the package on an emulated arm64 Debian 13, join an amd64 node, and restart under a Shiny session.
 scenario_arm64() {
