@@ -15,8 +15,8 @@ listen: 127.0.0.1:8080
 # The users file lists who can sign in. The default is the file `users` in the same directory as this file.
 # sign-in: {file: /srv/carrel/users}
 
-# Limits for all sessions on this node together.
-node: {capacity: {memory: 80%, sessions: 40}}
+# To lower the limits for all sessions on this node together:
+# node: {capacity: {memory: 50%, sessions: 20}}
 
 # To run a cluster, create the cluster key with `carrel init`; see docs/guide/cluster.md.
 # cluster: {name: lab, key: /etc/carrel/key}

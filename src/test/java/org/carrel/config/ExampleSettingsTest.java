@@ -33,6 +33,23 @@ class ExampleSettingsTest {
                         usable -> assertThat(usable.report().findings()).isEmpty());
     }
 
+    /// The package installs the example, so a line that differs from its default would limit every server.
+    @Test
+    void the_example_equals_the_defaults(@TempDir Path directory) throws Exception {
+        Path file = Files.copy(Path.of("examples/carrel.yaml"), directory.resolve("carrel.yaml"));
+        Configuration configuration = new Configuration(
+                Optional.empty(),
+                Map.of(),
+                Map.of(),
+                Features.ALL.schema(),
+                new DefaultPaths(directory, directory.resolve("state"), Path.of("/run/test")),
+                MachineSize.detect(),
+                Optional.empty());
+        Settings installed = ((Loaded.Usable) configuration.load()).settings();
+        Files.writeString(file, "log: plain\n");
+        assertThat(installed).isEqualTo(((Loaded.Usable) configuration.load()).settings());
+    }
+
     @Test
     void the_compose_file_variables_configure_a_node_without_a_settings_file(@TempDir Path keys) throws Exception {
         Map<String, String> variables = Pattern.compile("^ +(CARREL_\\w+): (.+)$", Pattern.MULTILINE)
