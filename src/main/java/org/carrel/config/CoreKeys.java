@@ -19,6 +19,7 @@ import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingScope;
 import org.carrel.config.Settings.Listen;
 import org.carrel.config.Settings.LogFormat;
+import org.carrel.config.Settings.ProxySharing;
 import org.carrel.domain.Defaults;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.user.UidRange;
@@ -139,6 +140,13 @@ public final class CoreKeys {
             .changedIn(Defaults.V0_18, true)
             .scope(SettingScope.LOCAL)
             .help("Whether each session has [its own `/tmp`](install.md#temporary-files).");
+    static final Setting<ProxySharing> SESSIONS_HTTP_PROXY = SESSIONS.declare(
+                    "http-proxy", constantOf(ProxySharing.class))
+            .byDefault(ProxySharing.NONE)
+            .changedIn(Defaults.V0_18, ProxySharing.ANONYMOUS)
+            .scope(SettingScope.LOCAL)
+            .help("Whether sessions get [the machine's HTTP proxy](packages.md#use-an-http-proxy): `none`,"
+                    + " `anonymous` (only a URL without a password) or `all`.");
     static final Setting<UidRange> SESSIONS_EXTRA_UIDS = SESSIONS.declare(
                     "extra-uids", parsedBy(SettingsReader::uidRange))
             .scope(SettingScope.LOCAL)

@@ -186,7 +186,16 @@ public record Settings(
             boolean hasPrivatePorts,
             boolean hasDiskGuard,
             boolean hasPrivateTmp,
-            Optional<UidRange> extraUids) {}
+            Optional<UidRange> extraUids,
+            ProxySharing httpProxy) {}
+
+    /// Which of Carrel's own proxy variables sessions get.
+    public enum ProxySharing {
+        NONE,
+        /// Only the URLs that contain no password.
+        ANONYMOUS,
+        ALL
+    }
 
     /// How the server process stops, logs and sends email.
     /// @param drain how long a shutdown waits for requests in flight

@@ -107,6 +107,8 @@ public final class SettingsReader {
         boolean hasPrivateTmp =
                 sessions.find(CoreKeys.SESSIONS_PRIVATE_TMP).orElse(CoreKeys.SESSIONS_PRIVATE_TMP.defaultIn(defaults));
         Optional<UidRange> extraUids = sessions.find(CoreKeys.SESSIONS_EXTRA_UIDS);
+        Settings.ProxySharing httpProxy =
+                sessions.find(CoreKeys.SESSIONS_HTTP_PROXY).orElse(CoreKeys.SESSIONS_HTTP_PROXY.defaultIn(defaults));
         sessions.rejectUnknownKeys();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty(CoreKeys.SIGN_IN);
@@ -139,7 +141,14 @@ public final class SettingsReader {
                         runDirectory(top, base),
                         sharedHomes(homes, base)),
                 new Settings.Sessions(
-                        accounts, pamService, sessionLogs, hasPrivatePorts, hasDiskGuard, hasPrivateTmp, extraUids),
+                        accounts,
+                        pamService,
+                        sessionLogs,
+                        hasPrivatePorts,
+                        hasDiskGuard,
+                        hasPrivateTmp,
+                        extraUids,
+                        httpProxy),
                 new Settings.Operations(
                         top.get(CoreKeys.DRAIN),
                         top.get(CoreKeys.UPGRADE_DRAIN),

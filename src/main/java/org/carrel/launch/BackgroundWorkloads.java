@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.carrel.base.RandomBytes;
+import org.carrel.base.http.client.ProxyVariables;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
@@ -24,10 +25,6 @@ public final class BackgroundWorkloads {
     public static final String RESUMABLE_FILE = "resumable";
     /// The startup file that marks a frequent workload, whose start is logged only at the debug level.
     public static final String QUIET_FILE = "quiet";
-
-    /// The environment variables that configure an HTTP proxy. Some networks require a proxy for outbound access.
-    private static final List<String> PROXIES =
-            List.of("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY");
 
     private static final Logger log = LoggerFactory.getLogger(BackgroundWorkloads.class);
 
@@ -114,13 +111,13 @@ public final class BackgroundWorkloads {
     /// Returns the HTTP proxy variables, such as `https_proxy`, to pass to a workload. A workload runs untrusted
     /// code, so variables that contain a password are omitted.
     public static Map<String, String> proxies(Map<String, String> environment) {
-        Map<String, String> open = new HashMap<>(environment);
-        open.keySet().retainAll(PROXIES);
-        if (open.values().removeIf(value -> value.contains("@")))
+        ProxyVariables all = ProxyVariables.of(environment);
+        ProxyVariables open = all.withoutPasswords();
+        if (!open.equals(all))
             log.warn("app files are downloaded without the HTTP proxy, because other"
                     + " users' code could read the password in the proxy URL next=\"in"
                     + " the app's env setting, set a proxy URL that has no password\"");
-        return open;
+        return open.values();
     }
 
     private void endOrWarn(SessionId id, Optional<Handle> handle) {

@@ -44,7 +44,8 @@ public final class SessionServices {
         InstantSource time = node.time;
         Closer closer = node.closer;
         SettingsMapping settingsMapping = new SettingsMapping(node.settings);
-        SessionExtras extras = node.extensions.find(SessionExtras.class).orElse(SessionExtras.NONE);
+        SessionExtras extras = SessionProxy.of(node.settings.sessions().httpProxy(), System.getenv())
+                .addTo(node.extensions.find(SessionExtras.class).orElse(SessionExtras.NONE));
         // The lookup needs the cluster, which opens after the agent.
         Authors authors =
                 user -> node.extensions.find(Authors.class).orElse(Authors.NONE).of(user);

@@ -154,7 +154,8 @@ class SettingsTest {
                                         true,
                                         true,
                                         true,
-                                        Optional.empty()),
+                                        Optional.empty(),
+                                        Settings.ProxySharing.ANONYMOUS),
                                 new Settings.Operations(
                                         Duration.ofSeconds(30), Duration.ofHours(1), LogFormat.PLAIN, Optional.empty()),
                                 new Settings.Catalog(List.of(), List.of(), GroupRules.NONE, Branding.DEFAULT),
@@ -470,7 +471,8 @@ class SettingsTest {
                                         true,
                                         true,
                                         true,
-                                        Optional.of(new UidRange(200_000, 200_009))),
+                                        Optional.of(new UidRange(200_000, 200_009)),
+                                        Settings.ProxySharing.ANONYMOUS),
                                 new Settings.Operations(
                                         Duration.ofMinutes(1),
                                         Duration.ofHours(2),

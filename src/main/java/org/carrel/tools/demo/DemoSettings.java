@@ -165,7 +165,8 @@ public record DemoSettings(Settings settings, String password) {
                         true,
                         true,
                         true,
-                        Optional.empty()),
+                        Optional.empty(),
+                        Settings.ProxySharing.ANONYMOUS),
                 new Settings.Operations(
                         Duration.ofSeconds(5), Settings.DEFAULT_UPGRADE_DRAIN, LogFormat.PLAIN, Optional.empty()),
                 new Settings.Catalog(apps, List.of(), GroupRules.NONE, Branding.DEFAULT),
