@@ -21,6 +21,7 @@ import org.carrel.feature.publishing.service.ReleaseFiles;
 import org.carrel.feature.publishing.service.Renderer;
 import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.Launcher;
+import org.carrel.server.host.MachineSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

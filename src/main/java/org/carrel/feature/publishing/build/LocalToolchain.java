@@ -22,6 +22,7 @@ import org.carrel.feature.publishing.service.Renderer;
 import org.carrel.feature.publishing.service.Toolchain;
 import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.LocalLauncher;
+import org.carrel.server.host.MachineSystem;
 
 /// Builds and runs published apps with the R and Python installations on this machine. The installations are not
 /// examined until the first app is published or started.

@@ -16,6 +16,7 @@ import org.carrel.feature.publishing.model.InstalledPackage;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.server.host.MachineSystem;
 
 /// Builds a release from a bundle, by installing its packages and then rendering any documents.
 /// @param tools the tool versions selected for the build

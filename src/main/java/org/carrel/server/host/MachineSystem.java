@@ -1,4 +1,4 @@
-package org.carrel.feature.publishing.build;
+package org.carrel.server.host;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,14 +9,14 @@ import java.util.Map;
 /// Identifies the operating system precisely enough to tell whether compiled packages are compatible.
 /// @param name the distribution, version and architecture, such as `debian 12 amd64`
 /// @param codename the name that package repositories use, such as `bookworm` or `rhel9`, or an empty string
-record MachineSystem(String name, String codename) {
-    static MachineSystem ofThisMachine() throws IOException {
+public record MachineSystem(String name, String codename) {
+    public static MachineSystem ofThisMachine() throws IOException {
         Path file = Path.of("/etc/os-release");
         return of(Files.exists(file) ? Files.readString(file) : "", System.getProperty("os.arch"));
     }
 
     /// @param release the content of an os-release(5) file
-    static MachineSystem of(String release, String architecture) {
+    public static MachineSystem of(String release, String architecture) {
         Map<String, String> fields = new HashMap<>();
         release.lines()
                 .map(line -> line.replace("\"", "").split("=", 2))
