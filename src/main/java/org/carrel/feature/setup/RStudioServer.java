@@ -20,10 +20,6 @@ record RStudioServer(Path root, String searchPath) {
         return isPackaged() || findOnPath("rserver").isPresent();
     }
 
-    boolean hasR() {
-        return findOnPath("R").isPresent();
-    }
-
     /// Returns the app setting that names the program, if one is needed. Carrel's service has another `PATH`.
     String commandSetting() {
         return findOnPath("rserver")

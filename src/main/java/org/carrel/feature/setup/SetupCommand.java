@@ -54,6 +54,12 @@ final class SetupCommand extends ConsoleCommand {
             description = "Size of a swap file for sleeping sessions, such as 16G, or none. It will hold users' data.")
     Optional<String> swap = Optional.empty();
 
+    @Option(
+            names = BinaryRepository.FLAG,
+            paramLabel = "URL",
+            description = "Repository of binary R packages, such as a Posit Package Manager, or none.")
+    Optional<String> rRepository = Optional.empty();
+
     @Option(names = "--yes", description = "Skip the confirmation prompt. This does not accept any terms.")
     boolean yes;
 
@@ -76,6 +82,8 @@ final class SetupCommand extends ConsoleCommand {
         if (!dryRun) LocalServer.requireService();
         Prompter prompter = new Prompter(environment());
         List<SetupPlan.Step> swapSteps = planSwap(prompter);
+        if (!questions.install.equals(Optional.of("none")) && (swapSteps.isEmpty() || !questions.namesNothing()))
+            printList(SetupMessages.NO_APT, new MissingSoftware(installHost(), rstudioServer()).describe());
         Optional<LocalServer> current =
                 configuration.get().load() instanceof Configuration.Loaded.Usable(var old, var _)
                         ? Optional.of(new LocalServer(old, old.http().listen(), features, environment()))
@@ -102,6 +110,7 @@ final class SetupCommand extends ConsoleCommand {
         server.requireFreePorts();
         confirmAndRun(prompter, steps, () -> {
             if (swap.isEmpty() && !swapFile().machineHasSwap()) offerSwap(prompter);
+            if (rRepository.isEmpty() && !yes && Software.includesR(answers.software())) offerRepository(prompter);
             printResult(plan, new FirstAdministrator(server.client(), answers.administrator()).ensure());
         });
     }
@@ -181,10 +190,35 @@ final class SetupCommand extends ConsoleCommand {
     private SoftwarePlan planSoftware(Prompter prompter, List<Software> chosen, LocalServer server)
             throws IOException, InterruptedException, CommandException {
         List<App> apps = SettingsCheck.apps(server.settings(), configuration.get());
-        var rstudio = new RStudioServer(root, environment().variable("PATH").orElse(""));
+        List<Software> usable = new MissingSoftware(installHost(), rstudioServer()).keepUsable(chosen, apps);
+        Optional<RStudioQuestions.Answers> rstudio =
+                usable.contains(Software.RSTUDIO) == chosen.contains(Software.RSTUDIO)
+                        ? rstudioQuestions.ask(prompter, usable, rstudioServer(), apps)
+                        : Optional.empty();
+        Optional<BinaryRepository> repository = rRepository.isPresent()
+                ? prompter.accept(BinaryRepository.FLAG, rRepository.get(), BinaryRepository::parse)
+                : Optional.empty();
+        return new SoftwarePlan(usable, rstudio, repository, apps, installHost());
+    }
+
+    /// Like the question about swap, this one comes after all the answers that existing scripts type.
+    private void offerRepository(Prompter prompter) throws InterruptedException {
+        try {
+            Optional<BinaryRepository> repository =
+                    prompter.offer(BinaryRepository.QUESTION, "none", BinaryRepository::parse);
+            if (repository.isPresent()) repository.get().save(installHost());
+        } catch (IOException failed) {
+            println("Could not set the repository: " + failed.getMessage());
+        }
+    }
+
+    private RStudioServer rstudioServer() {
+        return new RStudioServer(root, environment().variable("PATH").orElse(""));
+    }
+
+    private InstallHost installHost() {
         var packages = new SystemPackages(SystemPackages.machine(this::printProgress), this::printProgress);
-        var host = new InstallHost(root, environment().environment(), packages, this::printProgress);
-        return new SoftwarePlan(chosen, rstudioQuestions.ask(prompter, chosen, rstudio, apps), apps, host);
+        return new InstallHost(root, environment().environment(), packages, this::printProgress);
     }
 
     private void confirmAndRun(Prompter prompter, List<SetupPlan.Step> steps, SetupPlan.Action finish)

@@ -29,6 +29,8 @@ final class SetupMessages {
             Carrel. Carrel does not need the service. Turning it off disconnects its users.
             Turn off the service?""";
 
+    static final String NO_APT = "This system has no apt-get, so setup uses the software that is installed:";
+
     static final String APPLY_WARNING =
             "this machine's settings and apps will replace those of all other nodes in the cluster";
 

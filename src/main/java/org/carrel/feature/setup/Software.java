@@ -41,6 +41,10 @@ enum Software {
                 .toList();
     }
 
+    static boolean includesR(List<Software> chosen) {
+        return chosen.contains(R) || chosen.contains(RSTUDIO);
+    }
+
     Optional<App> findApp(List<App> apps) {
         return apps.stream().filter(it -> it.id().value().equals(app)).findFirst();
     }

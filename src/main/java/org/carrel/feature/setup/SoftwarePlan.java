@@ -13,6 +13,7 @@ import org.carrel.domain.app.App;
 import org.carrel.feature.setup.SetupPlan.Step;
 import org.carrel.server.host.SystemPackages;
 import org.carrel.server.workbench.InstallHost;
+import org.carrel.server.workbench.InstalledR;
 import org.carrel.server.workbench.RKernel;
 import org.carrel.server.workbench.Workbench;
 import org.carrel.server.workbench.WorkbenchInstaller;
@@ -20,7 +21,11 @@ import org.carrel.server.workbench.WorkbenchInstaller;
 /// The steps that install the chosen software, add its apps and test them.
 /// @param apps the apps that exist already
 record SoftwarePlan(
-        List<Software> chosen, Optional<RStudioQuestions.Answers> rstudio, List<App> apps, InstallHost host) {
+        List<Software> chosen,
+        Optional<RStudioQuestions.Answers> rstudio,
+        Optional<BinaryRepository> repository,
+        List<App> apps,
+        InstallHost host) {
     /// @param startSteps the steps that make Carrel run with the new apps
     List<Step> around(List<Step> startSteps, LocalServer server) {
         List<Step> steps = installSteps();
@@ -31,7 +36,10 @@ record SoftwarePlan(
                 steps.add(new Step("Add the app " + app, () -> software.addApp(directory, settingsOf(software))));
         }
         steps.addAll(startSteps);
-        if (rstudio.isPresent()) steps.add(new Step("Start R in RStudio as a test", () -> testRStudio(server)));
+        for (Software software : chosen) {
+            String subject = software == Software.RSTUDIO ? "R in RStudio" : "the app " + software.app;
+            steps.add(new Step("Start " + subject + " as a test", () -> testApp(software, server)));
+        }
         return steps;
     }
 
@@ -49,22 +57,58 @@ record SoftwarePlan(
                 .ifPresent(it -> steps.add(new Step(
                         "Turn off RStudio Server's own service",
                         () -> it.server().turnOffService(host.output()))));
+        repository.ifPresent(it -> steps.add(new Step("Set R's package repository", () -> it.save(host))));
+        if (Software.includesR(chosen)) steps.add(new Step("Compile an R package as a test", this::checkR));
+        if (chosen.contains(Software.JUPYTER))
+            steps.add(new Step("Run a line in each kernel as a test", this::checkKernels));
         return steps;
     }
 
     private List<String> packages() {
         List<String> packages = new ArrayList<>();
         if (chosen.contains(Software.R)) packages.addAll(SystemPackages.SHINY);
+        if (installsR()) packages.addAll(SystemPackages.R_FOR_COURSES);
         if (chosen.contains(Software.JUPYTER)) {
             if (!host.packages().tools().has("git")) packages.add("git");
-            if (chosen.contains(Software.R) || chosen.contains(Software.RSTUDIO) || lacksKernelForDebianR())
-                packages.add(RKernel.DEBIAN_PACKAGE);
+            if (Software.includesR(chosen) || lacksKernelForDebianR()) packages.add(RKernel.DEBIAN_PACKAGE);
         }
-        rstudio.ifPresent(it -> {
-            if (!it.server().hasR() && !chosen.contains(Software.R)) packages.add("r-base-core");
-            it.packageFile().ifPresent(file -> packages.add(file.toString()));
-        });
-        return packages;
+        // MissingSoftware has named these packages.
+        if (!hasApt()) packages.clear();
+        rstudio.flatMap(RStudioQuestions.Answers::packageFile).ifPresent(file -> packages.add(file.toString()));
+        return packages.stream().distinct().toList();
+    }
+
+    /// Administrators repeat `--install rstudio` to test RStudio, and that must not upgrade their R.
+    private boolean installsR() {
+        if (chosen.contains(Software.R)) return true;
+        InstalledR r = new InstalledR(host);
+        boolean isNewApp = Software.RSTUDIO.findApp(apps).isEmpty();
+        return chosen.contains(Software.RSTUDIO) && (r.find().isEmpty() || (isNewApp && r.isFromDistribution()));
+    }
+
+    private boolean hasApt() {
+        return host.packages().tools().has("apt-get");
+    }
+
+    /// Setup fails only for an R whose packages it has installed. Any other R may be incomplete on purpose.
+    private void checkR() throws IOException, InterruptedException {
+        try {
+            new SoftwareCheck(host).checkR();
+        } catch (IOException failed) {
+            if (hasApt() && installsR() && new InstalledR(host).isFromDistribution()) throw failed;
+            host.output().accept("Warning: " + failed.getMessage());
+        }
+    }
+
+    /// Setup fails only for the workbench, because it cannot be sure which Python another Jupyter uses.
+    private void checkKernels() throws IOException, InterruptedException {
+        try {
+            Path python = workbench().findPython().orElseThrow(() -> new IOException("Jupyter's Python was not found"));
+            new SoftwareCheck(host).checkKernels(python);
+        } catch (IOException failed) {
+            if (Workbench.ofMachine(host.root()).isInstalled()) throw failed;
+            host.output().accept("Warning: " + failed.getMessage());
+        }
     }
 
     private boolean lacksKernelForDebianR() {
@@ -89,15 +133,14 @@ record SoftwarePlan(
         return new WorkbenchInstaller(host, Workbench.ofMachine(host.root()));
     }
 
-    /// A session of RStudio is ready only after its R has started.
-    private void testRStudio(LocalServer server) throws IOException, InterruptedException {
-        boolean isRestricted = Software.RSTUDIO
-                .findApp(apps)
+    /// Also tests an app that exists, because a failed run may have added it. RStudio is ready only with its R.
+    private void testApp(Software software, LocalServer server) throws IOException, InterruptedException {
+        boolean isRestricted = software.findApp(apps)
                 .filter(app -> app.attachment().isPresent() || !app.audience().isEverybody())
                 .isPresent();
         if (isRestricted)
             host.output().accept("Skipped, because only certain users can start the app. Test it in the portal.");
-        else new TestSession(server.client(), Software.RSTUDIO.app).run();
+        else new TestSession(server.client(), software.app).run();
     }
 
     private void installWithJupyter(List<String> packages) throws IOException, InterruptedException {
@@ -122,8 +165,7 @@ record SoftwarePlan(
     }
 
     private void install(List<String> packages) throws IOException, InterruptedException {
-        if (!host.packages().tools().has("apt-get"))
-            throw new IOException("this system has no apt-get; install the software yourself, and use --install none");
+        if (!hasApt()) throw new IOException("this system has no apt-get; install its own package of RStudio Server");
         int status = host.packages().install(packages);
         if (status != 0) throw new IOException("apt-get install failed with exit status " + status);
     }

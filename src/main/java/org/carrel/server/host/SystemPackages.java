@@ -19,7 +19,11 @@ import org.carrel.config.DefaultPaths;
 /// Installs Debian packages with apt-get, for the demo and for `carrel setup`.
 public final class SystemPackages {
     public static final List<String> SHINY = List.of("r-base-core", "r-cran-shiny");
-    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+    /// Debian only recommends the compilers, and the R packages such as MASS that every course expects.
+    public static final List<String> R_FOR_COURSES =
+            List.of("r-base-core", "r-base-dev", "r-recommended", "r-cran-rmarkdown", "git");
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
     private static final int UPDATE_TRIES = 3;
     /// With its defaults, apt-get waits for minutes for a mirror that does not respond.
     private static final List<String> UPDATE_LIMITS =

@@ -39,6 +39,11 @@ record CondaSource(InstallHost host, PackageLock lock, Duration responseTimeout)
     }
 
     @Override
+    public boolean hasClient() {
+        return CLIENTS.stream().flatMap(host::onPath).findAny().isPresent();
+    }
+
+    @Override
     public void install(Path prefix, Path scratch) throws IOException, InterruptedException {
         Path client = CLIENTS.stream()
                 .flatMap(host::onPath)

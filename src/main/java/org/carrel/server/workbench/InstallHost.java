@@ -34,7 +34,7 @@ public record InstallHost(
     }
 
     /// Finds a program that sessions can run, first on their own `PATH`.
-    Stream<Path> forSessions(String program) {
+    public Stream<Path> forSessions(String program) {
         return forSessions(program, List.of(ChildProgram.SYSTEM_PATH.split(":")));
     }
 
@@ -62,7 +62,7 @@ public record InstallHost(
     /// Runs a program with the user's variables and these additional ones.
     /// @return the last line of the output
     /// @throws IOException with the last lines of the output, if the program fails
-    String run(List<String> command, Map<String, String> variables) throws IOException, InterruptedException {
+    public String run(List<String> command, Map<String, String> variables) throws IOException, InterruptedException {
         Deque<String> last = new ArrayDeque<>();
         int status = ChildProgram.of(command)
                 .directory(Path.of("/"))

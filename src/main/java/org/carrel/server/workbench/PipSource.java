@@ -25,6 +25,11 @@ record PipSource(InstallHost host, PackageLock lock) implements WorkbenchSource 
     }
 
     @Override
+    public boolean hasClient() throws InterruptedException {
+        return findPython().filter(Python::hasPip).isPresent();
+    }
+
+    @Override
     public void install(Path prefix, Path scratch) throws IOException, InterruptedException {
         Python python = findOrInstallPython();
         host.output().accept("installing JupyterLab with pip, for Python " + python.version());

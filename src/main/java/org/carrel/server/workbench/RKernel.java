@@ -28,32 +28,18 @@ public record RKernel(InstallHost host) {
 
     /// Returns whether sessions use the distribution's R, which is the only R that [#DEBIAN_PACKAGE] serves.
     public boolean hasDebianR() {
-        return findR().equals(Optional.of(host.root().resolve("usr/bin/R")));
+        return new InstalledR(host).isFromDistribution();
     }
 
     /// Registers the kernel in a new workbench, if R has the package IRkernel and nobody has registered it.
     void addTo(Path prefix) throws IOException, InterruptedException {
-        Optional<String> r = findR().map(Path::toString);
-        if (r.isEmpty() || isRegistered(Optional.empty()) || !hasPackage(r.get())) return;
+        InstalledR installed = new InstalledR(host);
+        Optional<String> r = installed.find().map(Path::toString);
+        if (r.isEmpty() || isRegistered(Optional.empty()) || !installed.hasPackage("IRkernel")) return;
         // Source: IRkernel's inst/kernelspec/kernel.json.
         List<String> command = List.of(r.get(), "--slave", "-e", "IRkernel::main()", "--args", "{connection_file}");
         Path file = prefix.resolve(KERNEL_FILE);
         Files.createDirectories(file.getParent());
         Files.write(file, Json.bytes(Map.of("argv", command, "display_name", "R", "language", "R")));
-    }
-
-    private Optional<Path> findR() {
-        return host.forSessions("R").findFirst();
-    }
-
-    private boolean hasPackage(String r) throws InterruptedException {
-        // Sessions of other users cannot read the library in root's home.
-        Map<String, String> variables = host.packages().tools().isRoot() ? Map.of("HOME", "/nonexistent") : Map.of();
-        try {
-            host.run(List.of(r, "--slave", "-e", "find.package('IRkernel')"), variables);
-            return true;
-        } catch (IOException missing) {
-            return false;
-        }
     }
 }

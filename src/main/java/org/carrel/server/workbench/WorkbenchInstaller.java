@@ -60,6 +60,26 @@ public final class WorkbenchInstaller {
                 .toList();
     }
 
+    /// Returns whether the machine has a Jupyter, or can get one without a system package.
+    public boolean worksWithoutApt() throws InterruptedException {
+        if (findLab().or(this::findNotebook).isPresent()) return true;
+        for (WorkbenchSource source : sources) if (source.hasClient()) return true;
+        return false;
+    }
+
+    /// Returns the Python that runs the Jupyter of a new app.
+    public Optional<Path> findPython() throws IOException {
+        Optional<Path> jupyter = findLab().or(this::findNotebook);
+        if (jupyter.isEmpty()) return Optional.empty();
+        return Optional.of(jupyter.get().toRealPath().resolveSibling("python3"))
+                .filter(Files::isExecutable)
+                .or(() -> host.forSessions("python3").findFirst());
+    }
+
+    private Optional<Path> findNotebook() {
+        return host.forSessions("jupyter-notebook", JupyterDriver.DIRECTORIES).findFirst();
+    }
+
     /// Installs JupyterLab if it is missing, or updates the workbench to the packages that this Carrel pins. The
     /// installed workbench keeps working if this method fails or is interrupted.
     /// @throws IOException if the update failed, or if the machine is left without any Jupyter
@@ -120,9 +140,7 @@ public final class WorkbenchInstaller {
     }
 
     private void useNotebook(String failure) throws IOException, InterruptedException {
-        boolean hasNotebook = host.forSessions("jupyter-notebook", JupyterDriver.DIRECTORIES)
-                .findAny()
-                .isPresent();
+        boolean hasNotebook = findNotebook().isPresent();
         if (!hasNotebook && !host.packages().canInstall()) throw new IOException(failure);
         host.output().accept(failure);
         if (hasNotebook) {

@@ -10,6 +10,9 @@ sealed interface WorkbenchSource permits CondaSource, PipSource {
 
     PackageLock lock();
 
+    /// Returns whether the machine has the client already, so that no system package is needed.
+    boolean hasClient() throws InterruptedException;
+
     /// Installs exactly the packages of the lock, and writes only to the two directories.
     /// @param prefix the directory to create
     /// @param scratch an empty directory for downloads, which the caller deletes

@@ -215,6 +215,21 @@ class SetupTest {
     }
 
     @Test
+    void setup_installs_what_a_course_needs_and_tests_each_app_that_it_adds() {
+        String flags = "--https none --admin ada --no-cluster --install r,jupyter --r-repository ";
+        assertThat(dryRun(0, flags + "https://packages.lab.example/cran/latest"))
+                .containsSubsequence(
+                        "r-base-dev, r-recommended, r-cran-rmarkdown, git",
+                        "Set R's package repository",
+                        "Compile an R package",
+                        "Run a line in each kernel",
+                        "Start Carrel",
+                        "Start the app hello",
+                        "Start the app jupyter");
+        assertThat(dryRun(2, flags + "https://a.example/');q('")).contains("--r-repository must be a URL");
+    }
+
+    @Test
     void without_rstudio_server_setup_says_where_to_get_its_package() throws IOException {
         String flags = "--https none --admin ada --no-cluster --install rstudio";
         assertThat(dryRun(2, flags)).contains("https://posit.co/download/rstudio-server/", "--rstudio-package");
@@ -222,7 +237,7 @@ class SetupTest {
         Path deb = Files.createFile(directory.resolve("rstudio.deb"));
         assertThat(dryRun(0, flags, deb.toString(), "yes"))
                 .containsSubsequence(
-                        "Install r-base-core, " + deb, "Turn off", "Add the app", "Start Carrel", "Start R in");
+                        "Install r-base-core, ", "git, " + deb, "Turn off", "Add the app", "Start Carrel", "Start R");
         assertThat(dryRun(2, PROXY + REST + " --rstudio-package " + deb)).contains("require --install rstudio");
     }
 

@@ -1,0 +1,50 @@
+"""Runs a line in each of Jupyter's kernels, and prints the result as one line (SoftwareCheck)."""
+
+import os
+import subprocess
+import sys
+
+from jupyter_client.kernelspec import KernelSpecManager
+from jupyter_client.manager import KernelManager
+
+TIMEOUT_SECONDS = 120
+# A kernel that somebody else has added must not stop the setup.
+REQUIRED = ("python3", "ir")
+LINES = {"python": "1 + 1", "r": "1 + 1", "julia": "1 + 1"}
+
+
+def run_line(name: str, line: str, socket: str) -> None:
+    manager = KernelManager(kernel_name=name, transport="ipc", ip=os.path.abspath(socket))
+    with open(socket + ".log", "wb") as log:
+        manager.start_kernel(stdout=log, stderr=subprocess.STDOUT)
+    client = manager.client()
+    try:
+        client.start_channels()
+        client.wait_for_ready(timeout=TIMEOUT_SECONDS)
+        reply = client.execute(line, reply=True, timeout=TIMEOUT_SECONDS)["content"]
+        if reply["status"] != "ok":
+            raise RuntimeError(reply.get("evalue", reply["status"]))
+    except RuntimeError as failure:
+        with open(socket + ".log", errors="replace") as output:
+            raise RuntimeError(f"{failure}: {' '.join(output.read().split())[-200:]}") from failure
+    finally:
+        client.stop_channels()
+        manager.shutdown_kernel(now=True)
+
+
+def main() -> int:
+    results: list[str] = []
+    status = 0
+    for number, (name, kernel) in enumerate(sorted(KernelSpecManager().get_all_specs().items())):
+        try:
+            run_line(name, LINES.get(kernel["spec"]["language"].lower(), ""), str(number))
+            results.append(f"the kernel {name} works")
+        except Exception as failure:
+            results.insert(0, f"the kernel {name} does not work ({failure})")
+            status |= name in REQUIRED
+    print("; ".join(results) or "Jupyter has no kernel")
+    return status if results else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
