@@ -14,8 +14,10 @@ import tempfile
 from operator import itemgetter
 from pathlib import Path
 
-PACKAGES = ["jupyterlab", "ipykernel"]
-CONDA_PACKAGES = ["python=3.13", "pip", *PACKAGES]
+COMMON_PACKAGES = ["jupyterlab", "ipykernel", "ipywidgets", "nbgitpuller", "numpy", "pandas", "scipy"]
+PACKAGES = [*COMMON_PACKAGES, "matplotlib"]
+# On conda-forge, the package matplotlib also installs Qt.
+CONDA_PACKAGES = ["python=3.13", "pip", *COMMON_PACKAGES, "matplotlib-base"]
 PYTHONS = ["3.11", "3.12", "3.13", "3.14"]
 CONDA_PLATFORMS = {"x86_64": "linux-64", "aarch64": "linux-aarch64"}
 # RHEL 8 has the oldest C library that the wheels must fit.

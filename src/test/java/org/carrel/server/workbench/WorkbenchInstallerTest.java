@@ -224,6 +224,15 @@ class WorkbenchInstallerTest {
                 .anyMatch(line -> line.startsWith("jupyterlab==4."));
     }
 
+    @Test
+    void every_bundled_lock_has_the_packages_of_a_course() throws IOException {
+        for (String lock : List.of("conda-x86_64", "conda-aarch64", "pip-x86_64"))
+            for (String name : List.of("ipywidgets", "nbgitpuller", "numpy", "pandas", "scipy", "matplotlib"))
+                assertThat(Files.readString(Path.of("src/main/resources/server/workbench", lock + ".txt")))
+                        .as(lock)
+                        .containsPattern("\\s" + name + "(-base)?(-|==)[0-9]");
+    }
+
     private void assertFails(WorkbenchSource source, String message) {
         assertThatIOException()
                 .isThrownBy(machine.installer(source)::installOrUpdate)
