@@ -15,13 +15,13 @@ in_chroot() { # directory command
 
 # Downloads the packages and what Carrel's package needs, installs nothing, and makes it the system's only source.
 make_mirror() { # packages
-    packages=$system/srv/mirror
-    mkdir -p "$place/packages" "$packages/partial" && cp -al "$place/packages/." "$packages/" || return 1
+    packages=$system/srv/mirror downloads=$place/$suite.packages
+    mkdir -p "$downloads" "$packages/partial" && cp -al "$downloads/." "$packages/" || return 1
     in_chroot "$system" apt-get update || return 1
     set -- -y --download-only -o Dir::Cache::archives=/srv/mirror --no-install-recommends "$@"
     in_chroot "$system" apt-get install "$@" "/root/${deb##*/}" rsync || return 1
-    find "$packages" -name '*.deb' ! -name 'carrel_*' -links 1 -exec ln -f -t "$place/packages" {} +
-    for file in "$place/packages"/*.deb; do
+    find "$packages" -name '*.deb' ! -name 'carrel_*' -links 1 -exec ln -f -t "$downloads" {} +
+    for file in "$downloads"/*.deb; do
         # apt cannot read a mirror's file if its name contains a percent sign
         sum=$(sha256sum <"$file" | cut -d' ' -f1)
         ln -f "$file" "$packages/$sum.deb"

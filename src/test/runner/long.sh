@@ -202,6 +202,14 @@ with_editors() {
     "$@" "jupyter=$CACHE/jupyterlab/bin/jupyter-lab" "vscode=$CACHE/code-server/bin/code-server"
 }
 
+follow_tutorial() { # the arguments of the script, after its directory
+    need_dist
+    need_packages pebble python3-websocket
+    need_conda micromamba micromamba
+    export MICROMAMBA="$CACHE/micromamba/bin/micromamba"
+    script src/test/package/tutorial "$CACHE/debian" "$@"
+}
+
 # Debian 12 has no renv. The package has no compiled code, so the system's R can load it.
 need_renv() { need_conda renv --no-deps 'r-renv=1.0.7=r42*'; }
 

@@ -9,7 +9,7 @@ RECORDERS='record-release survival-picture'
 # the cache, or a conda environment, or they would overload the machine together.
 SERIAL='ordinary-week sleep swap full-node random-faults
 kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines-mixed
-package tutorial setup from-jupyterhub
+package tutorial tutorial-hardened setup from-jupyterhub
 editors rstudio rstudio-class rstudio-drain
 pins pin-chain'
 # These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
@@ -513,8 +513,11 @@ scenario_package() {
 # Check the GitHub workflow with actionlint.
 scenario_workflow() { need_conda actionlint actionlint && script "$CACHE/actionlint/bin/actionlint" .github/workflows/*.yml; }
 
-# Run the commands of docs/guide/tutorial.md on a fresh Debian 12.
-scenario_tutorial() { need_dist && need_packages pebble && script src/test/package/tutorial "$CACHE/debian"; }
+# Run the commands of docs/guide/tutorial.md on fresh Debian 12 and 13, and work in JupyterLab as a student.
+scenario_tutorial() { follow_tutorial bookworm && { [ -n "$small" ] || follow_tutorial trixie; }; }
+
+# Run the tutorial on a Debian 12 with noexec on /tmp, nscd and a mandatory proxy.
+scenario_tutorial_hardened() { follow_tutorial bookworm hardened; }
 
 # Set up a server with three commands on a fresh Debian 12, and add two machines with one command each.
 scenario_setup() { need_dist && need_packages pebble && script src/test/package/setup "$CACHE/debian"; }
