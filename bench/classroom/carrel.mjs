@@ -1,12 +1,13 @@
-// A new installation of Carrel. Its settings have only addresses, directories and two apps.
-import { cpSync, writeFileSync } from 'node:fs';
+// A new installation of Carrel, with the settings file of the package and the Jupyter app of `carrel setup`.
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { Client } from './client.mjs';
 import { startServer } from './machine.mjs';
 import { PORT, STUDENTS, TESTER, options } from './options.mjs';
 import { waitFor } from './timing.mjs';
 
 const { work, environment, password } = options;
-const SETTINGS = `
+const INSTALLED = readFileSync(new URL('../../examples/carrel.yaml', import.meta.url), 'utf8');
+const SETTINGS = `${INSTALLED.replace(/^listen:.*/m, '')}
 listen: 127.0.0.1:${PORT}
 # Browsers share a cache between the hosts of one domain, but not between names directly below localhost.
 sessions: {domain: "*.sessions.localhost"}
@@ -14,7 +15,6 @@ state-directory: ${work}/state
 run-directory: ${work}/run
 apps-directory: ${work}/apps
 apps:
-  lab: {kind: jupyter, command: [${environment}/bin/jupyter-lab]}
   faithful: {kind: shiny, path: ${work}/faithful}
 `;
 
@@ -26,6 +26,8 @@ export const carrel = {
 
   async start() {
     cpSync(new URL('../lib/faithful.R', import.meta.url), `${work}/faithful/app.R`);
+    cpSync(new URL('../../src/main/resources/feature/setup/jupyter/carrel.yaml', import.meta.url), `${work}/apps/lab/carrel.yaml`);
+    appendFileSync(`${work}/apps/lab/carrel.yaml`, `command: [${environment}/bin/jupyter-lab]\n`);
     writeFileSync(`${work}/users`, [TESTER, ...STUDENTS].map((user) => `${user}:${options.hash}:\n`).join(''));
     writeFileSync(`${work}/carrel.yaml`, SETTINGS);
     startServer([options.program, 'up', '--config', `${work}/carrel.yaml`], work);
