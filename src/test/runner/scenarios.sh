@@ -510,6 +510,14 @@ scenario_package() {
     script src/test/package/run "$CACHE/debian" ${small:+bookworm}
 }
 
+# Check the service's labels against the source of Red Hat's SELinux policy. Supply policy=CHECKOUT.
+scenario_selinux() {
+    need_parameter policy 'the path of a checkout of fedora-selinux/selinux-policy, such as its branch c9s'
+    need_packages python3
+    policy=${parameters##* -Dcarrel.policy=}
+    script src/test/package/selinux "${policy%% *}"
+}
+
 # Check the GitHub workflow with actionlint.
 scenario_workflow() { need_conda actionlint actionlint && script "$CACHE/actionlint/bin/actionlint" .github/workflows/*.yml; }
 

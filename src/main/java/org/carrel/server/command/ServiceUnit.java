@@ -43,10 +43,14 @@ record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHom
                 [Service]
                 Type=exec
                 # --take-over: if Carrel was already started by hand or by `carrel upgrade`, take over its connections.
-                ExecStart=%s up --take-over%s
+                # env: SELinux chooses a service's domain by the label of its first program. With the label of a file
+                # in /usr/lib, the service would stay in systemd's own domain, where Java cannot run.
+                ExecStart=/usr/bin/env %s up --take-over%s
+                SyslogIdentifier=carrel
                 # `systemctl reload carrel` replaces the running process with the installed version and reports the new
                 # main PID. Other processes must not report a main PID, because sessions may run in this control group.
-                ExecReload=/bin/sh -c 'said=$$(%s upgrade%s) || { echo "$$said"; exit 1; }; echo "$$said"; \\
+                ExecReload=/usr/bin/env /bin/sh -c \\
+                    'said=$$(%s upgrade%s) || { echo "$$said"; exit 1; }; echo "$$said"; \\
                     new=$${said%%%%%%%% took over from *}; exec systemd-notify "MAINPID=$${new##*carrel: }"'
                 NotifyAccess=exec
                 %sEnvironmentFile=-/etc/default/carrel

@@ -73,7 +73,8 @@ class ServiceCommandTest {
         assertThat(Files.readAllLines(unit))
                 .contains(
                         "KillMode=process", "Restart=always", "OOMPolicy=continue", "Delegate=yes", "TasksMax=infinity")
-                .contains("ExecStart=" + program + " up --take-over", "NotifyAccess=exec")
+                .contains("ExecStart=/usr/bin/env " + program + " up --take-over", "NotifyAccess=exec")
+                .noneMatch(line -> line.matches("Exec\\w+=(?!/usr/bin/env ).*"))
                 .noneMatch(line -> line.startsWith("Private") || line.startsWith("Protect"))
                 .noneMatch(line -> line.startsWith("RuntimeDirectory"));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(unit)))
