@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.unix.UnixChannel;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.util.NetUtil;
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -80,6 +81,12 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         log.debug("gateway prepared transport={} buffers={}", Transport.best(true), ByteBufAllocator.DEFAULT);
     }
 
+    /// Loads the native TLS library, which is otherwise extracted when the first certificate is used.
+    public static void preloadTls() {
+        boolean isNative = OpenSsl.isAvailable();
+        log.debug("TLS prepared native={}", isNative);
+    }
+
     /// Opens a gateway and starts accepting connections immediately.
     /// @param addresses called for every request, so that the addresses can be reloaded
     /// @throws IOException if an address cannot be bound, in which case nothing is left open
@@ -138,6 +145,8 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
                 gateway.bind(address, ready, transport);
             }
             if (transport == Transport.EPOLL) gateway.local = settings.local().flatMap(gateway::openLocal);
+            else if (settings.local().isPresent())
+                log.warn("could not open the local socket without the native library next=\"run carrel check\"");
         } catch (IOException unbound) {
             gateway.close();
             throw unbound;

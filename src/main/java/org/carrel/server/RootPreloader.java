@@ -34,6 +34,7 @@ public final class RootPreloader {
     private static boolean preload() {
         Privileges.prepare();
         Gateway.preload();
+        if (NativeLibraries.usesOtherDirectory()) Gateway.preloadTls();
         return true;
     }
 

@@ -46,6 +46,7 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.Server;
+import org.carrel.server.host.NativeLibraries;
 import org.carrel.tools.demo.DemoCommand;
 import org.carrel.tools.demo.DemoNode;
 import org.carrel.tools.demo.DemoSettings;
@@ -103,6 +104,7 @@ public final class WarmCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        NativeLibraries.selectDirectory();
         return run(Path.of(System.getProperty("java.io.tmpdir")));
     }
 
