@@ -36,10 +36,24 @@ public record LaunchTrial(TrialHost host, LocalProcessControl control) {
 
     /// Runs a session that prints one of its variables and one of its arguments.
     public void runSession(SessionId id, boolean ownNetwork) throws IOException, LaunchException, InterruptedException {
+        String expected = TEXT + "|" + TEXT;
+        String output = outputOf(id, "printf '%s|%s' \"${TEXT}\" \"$0\"", ownNetwork);
+        if (!output.contains(expected))
+            throw new IOException("a trial session printed \"" + output + "\" instead of \"" + expected + "\"");
+    }
+
+    /// Runs a session that looks up the name of its own uid.
+    public void lookUpUser(SessionId id) throws IOException, LaunchException, InterruptedException {
+        if (!outputOf(id, "id -un && echo has-a-name", false).contains("has-a-name"))
+            throw new IOException("`id -un` failed in a trial session; allow Carrel to make mounts");
+    }
+
+    private String outputOf(SessionId id, String script, boolean ownNetwork)
+            throws IOException, LaunchException, InterruptedException {
         SessionLeader leader = control.start(new ProcessSpec(
                 id,
                 TrialHost.USER,
-                List.of("/bin/sh", "-c", "printf '%s|%s' \"${TEXT}\" \"$0\"", TEXT),
+                List.of("/bin/sh", "-c", script, TEXT),
                 Map.of("TEXT", TEXT),
                 "",
                 Map.of(),
@@ -53,11 +67,7 @@ public record LaunchTrial(TrialHost host, LocalProcessControl control) {
                 throw new IOException("a trial session did not end within " + TIMEOUT.toSeconds() + " s");
             Thread.sleep(POLL_MILLIS);
         }
-        String expected = TEXT + "|" + TEXT;
-        String output =
-                Files.readString(SessionDirectory.of(host.directories(), id).log());
-        if (!output.contains(expected))
-            throw new IOException("a trial session printed \"" + output + "\" instead of \"" + expected + "\"");
+        return Files.readString(SessionDirectory.of(host.directories(), id).log());
     }
 
     public void runFileWorker() throws IOException, LaunchException, InterruptedException {

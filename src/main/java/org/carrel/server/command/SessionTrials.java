@@ -92,6 +92,8 @@ record SessionTrials(Settings settings, KindRegistry kinds, SourcePosition where
                     () -> trial.runSession(newId(), true),
                     false,
                     "apps that listen on `{port}` cannot get a private network");
+        if (Privileges.isRoot())
+            passes(() -> trial.lookUpUser(newId()), false, "sessions have no user name, which RStudio and ssh need");
         passes(trial::runFileWorker, false, "My files does not work on this node");
         passes(trial::packHome, false, "home directories cannot be moved or backed up");
         return true;

@@ -121,6 +121,22 @@ class PasswdOverlayTest {
         launcher.clean(id, handle);
     }
 
+    @Test
+    void the_socket_of_nscd_is_hidden_only_from_the_session() throws Exception {
+        Path etc = Files.createDirectory(temporary.resolve("etc"));
+        replace(etc, "root:x:0:0::/root:/bin/sh\n");
+        Path nscd = Files.createDirectories(temporary.resolve("var/run/nscd"));
+        for (Path step = nscd; !step.equals(temporary); step = step.resolve("..").normalize())
+            SessionDirectory.chmod(step, 0755);
+        Path socket = Files.createFile(nscd.resolve("socket"));
+        processControl(etc);
+        Handle handle = run("ls " + nscd + "; echo listed");
+        Await.until("the listing", () -> log().contains("listed"));
+        assertThat(log().lines()).containsExactly("listed");
+        assertThat(socket).exists();
+        launcher.clean(id, handle);
+    }
+
     /// Replaces the account files atomically, as useradd does.
     private static void replace(Path etc, String passwd) throws Exception {
         for (String file : List.of("passwd", "group")) {
