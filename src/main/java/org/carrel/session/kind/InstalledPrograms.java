@@ -130,6 +130,23 @@ final class InstalledPrograms {
                         + " r-cran-shiny, or install.packages(\"shiny\") in R");
     }
 
+    /// Loads Shiny, which takes about a second. A package that was compiled for an older R is present, but may lack
+    /// symbols. Check `shinyProblem` first.
+    Optional<String> shinyLoadProblem() {
+        String r = find("R").map(Path::toString).orElse("R");
+        try {
+            ChildProgram.Result result = ChildProgram.of(List.of(r, "--no-echo", "--no-save", "-e", "library(shiny)"))
+                    .mergeErrors()
+                    .runAsIo(timeout);
+            if (result.status() == 0) return Optional.empty();
+            String output = Excerpts.printable(result.output().strip().replaceAll("\\s+", " "), MAX_MESSAGE_LENGTH);
+            return Optional.of("R cannot load the package shiny (" + output + "). If R is newer than its packages,"
+                    + " run this in R as root: update.packages(checkBuilt = TRUE, instlib = .Library.site[1])");
+        } catch (IOException failed) {
+            return Optional.of("could not test whether R can load the package shiny: " + failed.getMessage());
+        }
+    }
+
     /// Returns the reason why R Markdown documents cannot run on this machine and how to fix it, or empty if they
     /// can run. Check `shinyProblem` first.
     Optional<String> markdownProblem() {

@@ -62,6 +62,10 @@ public final class ShinyDriver implements KindDriver {
 
     private final InstalledPrograms installedPrograms;
     private final boolean isolatesUsers;
+    /// One trial serves all apps. Only `carrel check` runs trials, on one thread.
+    private boolean hasLoadedShiny;
+
+    private Optional<String> loadProblem = Optional.empty();
 
     /// @param isolatesUsers whether each user's sessions run under a separate user ID
     public ShinyDriver(boolean isolatesUsers) {
@@ -192,6 +196,18 @@ public final class ShinyDriver implements KindDriver {
                 .or(() -> found.kind() == ShinyFiles.Kind.DOCUMENT
                         ? installedPrograms.markdownProblem()
                         : Optional.empty());
+    }
+
+    /// Skips an app that may have another R or its own packages.
+    @Override
+    public Optional<String> trial(App app) {
+        if (!AppLocation.usesLocalPrograms(app)
+                || !SessionPackages.environments(app).isEmpty()
+                || app.environment().keySet().stream().anyMatch(name -> name.matches("PATH|R_LIBS.*")))
+            return Optional.empty();
+        if (!hasLoadedShiny) loadProblem = installedPrograms.shinyLoadProblem();
+        hasLoadedShiny = true;
+        return loadProblem;
     }
 
     private static String quartoMessage(Path document) {

@@ -55,6 +55,14 @@ class InstalledProgramsTest {
     }
 
     @Test
+    void a_shiny_that_is_present_but_cannot_be_loaded_fails_only_the_trial() throws Exception {
+        String script = "case $* in *'library(shiny)') echo 'undefined symbol'; exit 1 ;; esac; echo '[/site||]'";
+        InstalledPrograms programs = withR(script, Duration.ofMinutes(1), new AtomicLong());
+        assertThat(programs.shinyProblem()).isEmpty();
+        assertThat(programs.shinyLoadProblem().orElseThrow()).contains("undefined symbol", "update.packages");
+    }
+
+    @Test
     void the_sbin_directories_are_searched_because_sessions_have_them() {
         assertThat(InstalledPrograms.withOwnPath("").has("nologin")).isTrue();
     }
