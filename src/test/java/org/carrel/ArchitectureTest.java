@@ -257,6 +257,7 @@ class ArchitectureTest {
             Placement.run SessionStartup.probe StartRecorder.follow: end with the start of one session
             SessionShutdown.forget EngineCleaner.remove TransferQueue.run: end with one removal or transfer
             SupervisedNode.stopWithSessions: ends with the stop of one demo node, or at a deadline
+            InvitationBatchMailer.sendUntil: ends with one request's emails, or at a deadline
             RetiredGateway.run: drains a gateway until a deadline, after which the gateway closes
             """.lines().toList();
         List<ClassModel> checked = CLASSES.keySet().stream()

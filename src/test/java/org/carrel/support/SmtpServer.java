@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -33,6 +34,7 @@ public final class SmtpServer implements AutoCloseable {
     private final List<String> mails = new CopyOnWriteArrayList<>();
 
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
+    private volatile BooleanSupplier confirms = () -> true;
 
     public SmtpServer(Optional<SSLContext> tls) throws IOException {
         this(tls, new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
@@ -72,6 +74,11 @@ public final class SmtpServer implements AutoCloseable {
     /// Responds to the next occurrence of a command with the given line.
     public void refuseOnce(String command, String response) {
         refusals.put(command, response);
+    }
+
+    /// Asks the condition after each message, which may block. If it is false, the server hangs up without a response.
+    public void confirmIf(BooleanSupplier condition) {
+        confirms = condition;
     }
 
     private void accept() {
@@ -115,6 +122,7 @@ public final class SmtpServer implements AutoCloseable {
                 case "DATA" -> {
                     out.print("354 go ahead\r\n");
                     mails.add(mail(in));
+                    if (!confirms.getAsBoolean()) return;
                     out.print("250 taken\r\n");
                 }
                 case "QUIT" -> {

@@ -105,7 +105,7 @@ public final class MailQueue implements Mailer, AlertSource, AutoCloseable {
                 time.instant().plus(SEND_TIMEOUT));
         add(entry);
         try {
-            Optional<IOException> failure = entry.outcome.get(1, TimeUnit.MINUTES);
+            Optional<IOException> failure = awaitOutcome(entry);
             if (failure.isPresent()) throw failure.get();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -115,6 +115,23 @@ public final class MailQueue implements Mailer, AlertSource, AutoCloseable {
         } finally {
             entry.outcome.cancel(false);
         }
+    }
+
+    /// Waits for an attempt that has started, because a caller that gave up would send the email again.
+    private Optional<IOException> awaitOutcome(Entry entry)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            return entry.outcome.get(1, TimeUnit.MINUTES);
+        } catch (TimeoutException late) {
+            if (withdraw(entry)) throw late;
+            return entry.outcome.get(CONFIRMATION_TIMEOUT.plusMinutes(1).toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    /// @return false if the entry is not waiting
+    private synchronized boolean withdraw(Entry entry) {
+        Map<Object, Entry> entries = waiting.get(entry.priority);
+        return entries != null && entries.remove(entry.key, entry);
     }
 
     /// Runs the job in the background, and retries it for up to `MAX_AGE`.

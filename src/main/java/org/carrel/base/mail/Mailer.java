@@ -1,11 +1,15 @@
 package org.carrel.base.mail;
 
 import java.io.IOException;
+import java.time.Duration;
 import org.carrel.base.file.OptionalLibrary;
 
 /// Sends mail.
 public interface Mailer {
-    /// Sends the email and waits until the server has accepted it. The call times out after some tens of seconds.
+    /// How long a server may take to confirm an email that it has received (RFC 5321, section 4.5.3.2.6).
+    Duration CONFIRMATION_TIMEOUT = Duration.ofMinutes(10);
+
+    /// Sends the email and waits until the server has accepted it, which can take `CONFIRMATION_TIMEOUT`.
     /// @throws IOException if sending fails; the message includes the server's response
     void send(Mail mail) throws IOException;
 

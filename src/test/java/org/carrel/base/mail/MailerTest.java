@@ -50,6 +50,15 @@ class MailerTest {
     }
 
     @Test
+    void an_email_that_was_received_but_not_confirmed_is_no_temporary_failure() throws Exception {
+        try (SmtpServer server = new SmtpServer(Optional.empty())) {
+            server.confirmIf(() -> false);
+            Mailer mailer = Mailer.create(settingsFor(server, false, Optional.empty(), Optional.empty()));
+            assertThatThrownBy(() -> mailer.send(new Mail(ADA, "", ""))).isInstanceOf(UnconfirmedMailException.class);
+        }
+    }
+
+    @Test
     void control_characters_cannot_inject_headers_or_smtp_commands() throws Exception {
         try (SmtpServer server = new SmtpServer(Optional.empty())) {
             Mailer mailer = Mailer.create(settingsFor(server, false, Optional.empty(), Optional.empty()));

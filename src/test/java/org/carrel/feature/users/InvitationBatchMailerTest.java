@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.carrel.base.mail.TemporaryMailException;
+import org.carrel.base.mail.UnconfirmedMailException;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.InvitationBatchMailer.Delivery;
 import org.carrel.feature.users.InvitationBatchMailer.Email;
@@ -26,6 +27,7 @@ class InvitationBatchMailerTest {
         if (user.equals("u0")) throw new IOException("no such mailbox");
         if (user.equals("u1") && deferrals.getAndDecrement() > 0) throw new TemporaryMailException("432 busy");
         received.add(user);
+        if (user.equals("u2")) throw new UnconfirmedMailException("no response");
     }
 
     @Test

@@ -3,7 +3,6 @@ package org.carrel.base.mail.smtp;
 import jakarta.mail.Message;
 import jakarta.mail.MessagingException;
 import jakarta.mail.Session;
-import jakarta.mail.Transport;
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
@@ -26,10 +25,11 @@ import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.mail.Mailer;
 import org.carrel.base.mail.TemporaryMailException;
+import org.carrel.base.mail.UnconfirmedMailException;
 
 /// Sends email over SMTP with Angus Mail. Emails are rare, so each uses a new connection.
 public record SmtpMailer(MailSettings settings) implements Mailer {
-    /// The timeout for each response from the server.
+    /// The timeout for each response from the server, except for the confirmation of the email.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// Finds a 4xx response or a closed connection in the library's messages. Not every exception has a field for the
@@ -49,11 +49,11 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
         try {
             Session session = Session.getInstance(properties());
             MimeMessage message = message(mail, session);
-            try (Transport transport = session.getTransport("smtp")) {
+            try (SmtpConnection connection = new SmtpConnection(session, Mailer.CONFIRMATION_TIMEOUT)) {
                 if (settings.user().isPresent())
-                    transport.connect(settings.user().get(), password());
-                else transport.connect();
-                transport.sendMessage(message, message.getAllRecipients());
+                    connection.connect(settings.user().get(), password());
+                else connection.connect();
+                transmit(message, connection);
                 isAccepted = true;
             }
         } catch (MessagingException refused) {
@@ -63,6 +63,16 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
             throw isTemporary(refused) ? new TemporaryMailException(problem) : new IOException(problem, refused);
         } finally {
             thread.setContextClassLoader(previous);
+        }
+    }
+
+    private void transmit(MimeMessage message, SmtpConnection connection) throws MessagingException, IOException {
+        try {
+            connection.sendMessage(message, message.getAllRecipients());
+        } catch (MessagingException failed) {
+            if (!connection.isUnconfirmed()) throw failed;
+            throw new UnconfirmedMailException(settings.server() + " received the email but did not confirm it ("
+                    + describe(failed) + "). The email may have been delivered, so Carrel does not send it again");
         }
     }
 
