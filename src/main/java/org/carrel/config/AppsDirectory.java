@@ -92,6 +92,10 @@ final class AppsDirectory {
             Path real = realPath(child);
             if (inUse.stream().anyMatch(path -> path.startsWith(real)) && !isExplicitApp(child)) continue;
             SourcePosition where = SourcePosition.of(child.toString());
+            if (isUnreadable(child)) {
+                findings.warning(where, "this directory is not readable by Carrel; run: chmod -R o+rX " + child);
+                continue;
+            }
             if (!looksLikeAnApp(child)) {
                 findings.warning(
                         where,
@@ -121,6 +125,19 @@ final class AppsDirectory {
         return all;
     }
 
+    /// Returns the subdirectories that may be apps, but that this process cannot look into.
+    List<Path> unreadable() {
+        return children(new SettingsReport.Collector()).stream()
+                .filter(child -> !IGNORED_NAME.matcher(child.getFileName().toString()).matches())
+                .filter(AppsDirectory::isUnreadable)
+                .toList();
+    }
+
+    /// A directory that can be entered but not listed still works if its files have the expected names.
+    private static boolean isUnreadable(Path child) {
+        return !Files.isExecutable(child) && !child.endsWith("lost+found");
+    }
+
     /// Returns the path relative to the apps directory that leads to the same file, if there is one.
     Optional<Path> relativize(Path path) {
         Path real = realPath(path);
@@ -135,7 +152,7 @@ final class AppsDirectory {
     String fingerprint() {
         StringBuilder text = new StringBuilder();
         for (Path child : children(new SettingsReport.Collector())) {
-            text.append(child.getFileName()).append('\n');
+            text.append(child.getFileName()).append(isUnreadable(child) ? "!\n" : "\n");
             text.append(stamp(child.resolve(APP_SETTINGS_FILE)));
             for (Path file : decidingFiles(child))
                 text.append(file.getFileName()).append(' ').append(stamp(file));

@@ -91,6 +91,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     private volatile OutdatedSettings outdated = OutdatedSettings.NONE;
     private final List<Runnable> reloadListeners = new CopyOnWriteArrayList<>();
+    private volatile List<Path> unreadableDirectories = List.of();
     private volatile State state;
     private volatile Inputs inputs = new Inputs(Set.of(), true);
 
@@ -246,6 +247,11 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     /// Returns the errors that prevent the current files from being applied, or empty if the files are valid.
     public Optional<SettingsReport> lastProblem() {
         return state.problem();
+    }
+
+    /// Returns the directories in the apps directory that Carrel cannot look into.
+    public List<Path> unreadableDirectories() {
+        return unreadableDirectories;
     }
 
     /// Reloads the files immediately, even if they appear unchanged.
@@ -439,6 +445,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
                     .or(() -> Optional.ofNullable(before.get(found.id())))
                     .ifPresent(app -> directoryApps.put(found.id(), app));
         rewritten.finishReload();
+        unreadableDirectories = new AppsDirectory(settings, configuration).unreadable();
         List<App> apps = new ArrayList<>(settings.catalog().apps());
         apps.removeIf(app -> removedApps.contains(app.id()));
         directoryApps.values().stream()

@@ -20,6 +20,10 @@ public record NodeAlerts(LiveAppCatalog catalog, UsersFile users, List<AlertSour
             "{cause}",
             "fix the settings file; `carrel check` shows which line is wrong. Until the"
                     + " file is fixed, Carrel keeps the previous list of apps");
+    private static final AlertType UNREADABLE_APP = AlertType.warning(
+            "apps.unreadable",
+            "Carrel cannot read the directory {directory}, so its app is missing",
+            "run: chmod -R o+rX {directory}");
     private static final AlertType INVALID_USERS_FILE = AlertType.error(
             "users.file-invalid", "{file}: {cause}", "fix the users file; Carrel reloads it automatically");
     private static final AlertType INVALID_USERS_LINE = AlertType.warning(
@@ -36,6 +40,10 @@ public record NodeAlerts(LiveAppCatalog catalog, UsersFile users, List<AlertSour
     public List<AlertSource> allSources() {
         List<AlertSource> all = new ArrayList<>();
         all.add(() -> settings(catalog.lastProblem()));
+        all.add(() -> catalog.unreadableDirectories().stream()
+                .limit(MAX_ALERTS)
+                .map(directory -> UNREADABLE_APP.with("directory", directory))
+                .toList());
         all.add(() -> users(users.file(), users.faults()));
         all.addAll(sources);
         return all;
