@@ -40,6 +40,8 @@ record RStudioServer(Path root, String searchPath) {
         if (service.get().isRunning()) service.get().stop();
         if (!service.get().disable())
             progress.accept("To keep the service off after a reboot, run: update-rc.d " + SERVICE + " disable");
+        // Each upgrade of Posit's package enables and starts the service.
+        if (!service.get().mask()) progress.accept("Turn the service off again after each upgrade of RStudio Server.");
     }
 
     private boolean isPackaged() {

@@ -123,6 +123,12 @@ public final class SystemService {
         return isSystemd;
     }
 
+    /// Prevents every start, also by a package's upgrade.
+    /// @return false for an init script, or for a unit file in `/etc`, which systemd cannot mask
+    public boolean mask() throws IOException, InterruptedException {
+        return isSystemd && run("mask").status() == 0;
+    }
+
     /// Returns the command that an administrator would type for an action such as `restart`.
     public String command(String action) {
         return isSystemd ? "systemctl " + action + " " + name : program + " " + action;

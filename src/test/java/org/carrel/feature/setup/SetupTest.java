@@ -269,13 +269,14 @@ class SetupTest {
     }
 
     @Test
-    void systemd_stops_and_disables_the_service_of_rstudio() throws Exception {
+    void systemd_stops_disables_and_masks_the_service_of_rstudio() throws Exception {
         Files.createDirectories(directory.resolve("run/systemd/system"));
         writeScript("lib/systemd/system/rstudio-server.service", "");
         writeScript("usr/bin/systemctl", "echo \"$*\" >>\"$0.log\"");
         new RStudioServer(directory, "").turnOffService(_ -> {});
         assertThat(Files.readAllLines(directory.resolve("usr/bin/systemctl.log")))
-                .endsWith("stop rstudio-server.service", "disable rstudio-server.service");
+                .endsWith(
+                        "stop rstudio-server.service", "disable rstudio-server.service", "mask rstudio-server.service");
     }
 
     @Test
