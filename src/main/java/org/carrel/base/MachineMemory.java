@@ -32,6 +32,14 @@ public record MachineMemory(Path root) {
         return OptionalLong.empty();
     }
 
+    /// Returns whether all swap space is compressed memory, which frees much less than swap on a disk.
+    public boolean swapsOnlyToZram() {
+        List<String> areas = lines(root.resolve("proc/swaps")).stream()
+                .filter(line -> line.startsWith("/"))
+                .toList();
+        return !areas.isEmpty() && areas.stream().allMatch(line -> line.startsWith("/dev/zram"));
+    }
+
     /// With cgroup v2, sessions run in a slice of their own, or else beside Carrel's cgroup (docs/adr/0041).
     private String commonV2Group(String own) {
         return Files.isDirectory(root.resolve("run/systemd/system")) ? "" : own.substring(0, own.lastIndexOf('/'));

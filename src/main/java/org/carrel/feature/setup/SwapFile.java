@@ -26,7 +26,7 @@ record SwapFile(Path root, SystemPackages.Tools tools) {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     static final String QUESTION = """
-            This machine has no swap. With a swap file on an SSD, idle sessions sleep and keep their variables.
+            This machine has no swap on disk. With a swap file on an SSD, idle sessions sleep and keep their variables.
             The file will hold users' data from memory, which is encrypted only if the disk is.
             Two to four times the machine's memory is a good size.
             Size of %s, such as 16G, or none""".formatted(PATH);
@@ -40,7 +40,8 @@ record SwapFile(Path root, SystemPackages.Tools tools) {
     }
 
     boolean machineHasSwap() {
-        return new MachineMemory(root).meminfoBytes("SwapTotal").orElse(0) > 0;
+        MachineMemory memory = new MachineMemory(root);
+        return memory.meminfoBytes("SwapTotal").orElse(0) > 0 && !memory.swapsOnlyToZram();
     }
 
     /// @param bytes 0 for no swap file

@@ -42,6 +42,15 @@ class SwapFileTest implements SystemPackages.Tools {
     }
 
     @Test
+    void zram_alone_does_not_count_as_swap() throws Exception {
+        Files.writeString(root.resolve("proc/meminfo"), "SwapTotal:  1024 kB\n");
+        Files.writeString(root.resolve("proc/swaps"), "Filename Type\n/dev/zram0 partition\n");
+        assertThat(swap.machineHasSwap()).isFalse();
+        Files.writeString(root.resolve("proc/swaps"), "Filename Type\n/dev/zram0 partition\n/dev/sda2 partition\n");
+        assertThat(swap.machineHasSwap()).isTrue();
+    }
+
+    @Test
     void an_existing_file_is_never_overwritten() throws Exception {
         Files.writeString(file, "mine");
         assertThatThrownBy(() -> swap.turnOn(4)).hasMessageContaining("already exists");
