@@ -233,8 +233,9 @@ public final class CheckCommand implements Callable<Integer> {
 
             @Override
             public List<String> trySessions(Settings loaded, List<App> apps, SettingsReport.Collector findings) {
-                return new SessionTrials(loaded, kinds, SourcePosition.of(configuration.name()), findings)
-                        .run(apps, Optional.ofNullable(start));
+                SourcePosition where = SourcePosition.of(configuration.name());
+                new HostCheck(Path.of("/")).warnings(loaded, apps).forEach(it -> findings.warning(where, it));
+                return new SessionTrials(loaded, kinds, where, findings).run(apps, Optional.ofNullable(start));
             }
 
             @Override

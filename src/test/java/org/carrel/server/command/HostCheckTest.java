@@ -1,0 +1,67 @@
+package org.carrel.server.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostCheckTest {
+    @TempDir
+    Path root;
+
+    private HostCheck check;
+
+    @BeforeEach
+    void createMachine() throws IOException {
+        Files.createDirectories(root.resolve("run/systemd/system"));
+        Files.createDirectories(root.resolve("etc/systemd/system"));
+        check = new HostCheck(root);
+    }
+
+    @Test
+    void selinux_is_a_problem_only_if_it_is_enforcing_and_the_unit_starts_a_library() throws IOException {
+        Path stat = write("usr/bin/stat", "#!/bin/sh\ncase $4 in /usr/lib/*) echo u:r:lib_t:s0 ;; esac\n");
+        assertThat(stat.toFile().setExecutable(true)).isTrue();
+        write("etc/systemd/system/carrel.service", "ExecStart=/usr/lib/carrel/carrel up\n");
+        assertThat(check.labelProblem("carrel")).isEmpty();
+        write("sys/fs/selinux/enforce", "1");
+        assertThat(check.labelProblem("carrel").orElseThrow()).contains("bin_t /usr/lib/carrel/carrel");
+        ServiceUnit unit = new ServiceUnit(Path.of("/usr/lib/carrel/carrel"), Optional.empty(), Optional.empty());
+        write("etc/systemd/system/carrel.service", unit.systemd());
+        assertThat(check.labelProblem("carrel")).isEmpty();
+    }
+
+    @Test
+    void the_innermost_mount_decides_about_noexec() throws IOException {
+        write("proc/self/mounts", "a / ext4 rw 0 0\nb /data ext4 rw,noexec 0 0\nc /data/homes nfs rw 0 0\n");
+        assertThat(check.noexecProblem(Path.of("/data/carrel")).orElseThrow()).endsWith("the mount /data");
+        assertThat(check.noexecProblem(Path.of("/data/homes/all"))).isEmpty();
+        assertThat(check.noexecProblem(Path.of("/database"))).isEmpty();
+    }
+
+    @Test
+    void the_service_of_rstudio_is_a_problem_until_it_is_masked() throws IOException {
+        assertThat(check.unmaskedProblem()).isEmpty();
+        write("lib/systemd/system/rstudio-server.service", "");
+        assertThat(check.unmaskedProblem()).isPresent();
+        Files.createSymbolicLink(root.resolve("etc/systemd/system/rstudio-server.service"), Path.of("/dev/null"));
+        assertThat(check.unmaskedProblem()).isEmpty();
+    }
+
+    @Test
+    void the_offline_file_of_rstudio_is_found() throws IOException {
+        assertThat(check.offlineProblem()).isEmpty();
+        write("var/lib/rstudio-server/offline", "");
+        assertThat(check.offlineProblem()).isPresent();
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(root.resolve(name).resolve("..").normalize());
+        return Files.writeString(root.resolve(name), text);
+    }
+}
