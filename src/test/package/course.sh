@@ -1,6 +1,8 @@
-# The part of `tutorial` that concerns a course: mirrors of conda-forge and CRAN, a hardened host, and a student's work.
+# The part of `tutorial` that concerns a course: mirrors of conda-forge and CRAN, and a student's work.
 # The caller loads system.sh and outside.sh first.
 # shellcheck shell=sh disable=SC2154  # those files set the variables
+
+# shellcheck disable=SC2034  # used by the caller
 repository=file:///srv/cran
 
 make_conda_mirror() {
@@ -22,18 +24,6 @@ make_r_repository() { # directory
     echo 'void compute(int *result) { *result = 42; }' >"$work/answer/src/compute.c"
     tar -czf "$1/src/contrib/answer_1.0.tar.gz" -C "$work" answer && chmod -R a+rX "$1"
 }
-
-# Only the proxy knows the repository's host. Python's file server stands in for the proxy: it takes the whole URL of a
-# request for a path.
-harden() {
-    # shellcheck disable=SC2034  # used by the caller
-    repository=http://packages.lab.example
-    make_r_repository "$work/proxy/http:/packages.lab.example" || return 1
-    in_network python3 -m http.server --bind 127.0.0.1 --directory "$work/proxy" 3128 >"$work/proxy.log" 2>&1 &
-    inside mount -t tmpfs -o noexec tmpfs /tmp &&
-        inside sh -c 'apt-get update && apt-get install -y --no-install-recommends nscd && systemctl start nscd'
-}
-set_proxy() { echo http_proxy=http://127.0.0.1:3128 >>"$system/etc/default/carrel" && inside systemctl restart carrel; }
 
 run_cell() { # user kernel code
     in_network /usr/bin/python3 "$PWD/src/test/package/notebook-cell.py" "$(cat "$work/app.url")" "$work/$1.cookies" \
