@@ -76,7 +76,7 @@ public final class SmtpServer implements AutoCloseable {
         refusals.put(command, response);
     }
 
-    /// Asks the condition after each message, which may block. If it is false, the server hangs up without a response.
+    /// Tests the condition after each message. If it is false, the server hangs up without a response.
     public void confirmIf(BooleanSupplier condition) {
         confirms = condition;
     }

@@ -42,7 +42,7 @@ record InvitationBatchMailer(InvitationSender mailer, UserProfiles profiles, Ins
 
     /// @param mailed the users whose invitation the mail server accepted, either in this request or within the last
     ///     `RESEND_AFTER`
-    /// @param unsent the number of emails that were not attempted, are still being sent, or failed temporarily
+    /// @param unsent the number of emails that were not attempted, are in progress, or failed temporarily
     record Delivery(Set<UserId> mailed, int unsent) {
         static final Delivery NONE = new Delivery(Set.of(), 0);
     }

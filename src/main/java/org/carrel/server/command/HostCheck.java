@@ -17,8 +17,8 @@ import org.carrel.domain.app.App;
 import org.carrel.server.host.NativeLibraries;
 import org.carrel.session.kind.RStudioDriver;
 
-/// Finds the properties of a machine that limit Carrel, for `carrel check`. All findings are warnings, because an
-/// installation may work in spite of them.
+/// Finds the properties of a machine that limit Carrel, for `carrel check`. All findings are warnings, because
+/// an installation may work in spite of them.
 /// @param root the root of the file system
 record HostCheck(Path root) {
     private static final String RSTUDIO = "rstudio-server";

@@ -43,8 +43,8 @@ public final class NativeLibraries {
                 + "=DIRECTORY to CARREL_JAVA_OPTIONS");
     }
 
-    /// Hardened machines mount all three temporary directories with `noexec`. The state directory is no candidate,
-    /// because root must not load a file that Carrel's unprivileged user can replace.
+    /// Hardened machines mount all three temporary directories with `noexec`. The state directory is not a
+    /// candidate, because root must not load a file that Carrel's unprivileged user can replace.
     private static List<Path> candidates() {
         Path code = CarrelInstallation.codeLocation();
         String program = Objects.requireNonNullElse(code.getParent(), code).toString();

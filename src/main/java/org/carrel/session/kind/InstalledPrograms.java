@@ -130,8 +130,8 @@ final class InstalledPrograms {
                         + " r-cran-shiny, or install.packages(\"shiny\") in R");
     }
 
-    /// Loads Shiny, which takes about a second. A package that was compiled for an older R is present, but may lack
-    /// symbols. Check `shinyProblem` first.
+    /// Loads Shiny, which takes about a second. A package that was compiled for an older R is present, but
+    /// may lack symbols. Check `shinyProblem` first.
     Optional<String> shinyLoadProblem() {
         String r = find("R").map(Path::toString).orElse("R");
         try {
