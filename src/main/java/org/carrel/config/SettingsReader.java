@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.yaml.InvalidValueException;
@@ -42,6 +43,11 @@ import org.carrel.domain.visitor.VisitorLimits;
 public final class SettingsReader {
     public static final int MAX_APPS = 500;
     private static final String PLAIN_HTTP = "is reachable from other machines over plain HTTP";
+
+    /// The common public suffixes with two labels, such as `ac.uk` and `edu.au`. Only a warning depends on
+    /// them, so Carrel does not include the whole Public Suffix List.
+    private static final Pattern COUNTRY_SUFFIX =
+            Pattern.compile("\\.(ac|co|com|edu|go|gob|gov|govt|ne|net|or|org|res|sch)\\.[a-z]{2}$");
 
     private static final int DEFAULT_ENGINE_SESSIONS = 500;
     private static final int DEFAULT_ENGINE_STARTS = 50;
@@ -432,16 +438,18 @@ public final class SettingsReader {
     private static void warnOfSharedParent(SectionReader sessions, Optional<String> domain, List<String> hosts) {
         if (domain.isEmpty() || domain.get().equals("localhost")) return;
         for (String host : hosts)
-            if (lastLabels(host).equals(lastLabels(domain.get())))
+            if (registeredDomain(host).equals(registeredDomain(domain.get())))
                 sessions.warning(
                         CoreKeys.SESSIONS_DOMAIN,
-                        "shares the parent domain \"" + lastLabels(host) + "\" with the portal " + host
+                        "shares the parent domain \"" + registeredDomain(host) + "\" with the portal " + host
                                 + ", so apps could set cookies for the portal; a separate domain is safer");
     }
 
-    private static String lastLabels(String host) {
-        String[] labels = host.split("\\.");
-        return labels.length < 2 ? host : labels[labels.length - 2] + "." + labels[labels.length - 1];
+    /// Returns the widest domain for which a page on this host can set cookies, such as `ox.ac.uk`.
+    private static String registeredDomain(String host) {
+        List<String> labels = List.of(host.split("\\."));
+        int count = COUNTRY_SUFFIX.matcher(host).find() ? 3 : 2;
+        return String.join(".", labels.subList(Math.max(0, labels.size() - count), labels.size()));
     }
 
     /// Parses a wildcard domain such as `*.r-content.example`, or `none` for path mode.

@@ -454,6 +454,14 @@ class SettingsProblemsTest {
     }
 
     @Test
+    void a_public_suffix_is_not_a_shared_parent_domain() {
+        assertThat(findings("hosts: [r.one.ac.uk]\nsessions: {domain: \"*.two.ac.uk\"}"))
+                .isEmpty();
+        assertThat(findings("hosts: [r.one.ac.uk]\nsessions: {domain: \"*.s.one.ac.uk\"}"))
+                .anyMatch(line -> line.contains("the parent domain \"one.ac.uk\""));
+    }
+
+    @Test
     void warns_if_sessions_share_a_parent_domain_with_the_portal() {
         assertThat(findings("hosts: [r.lab.example]\nsessions: {domain: \"*.s.lab.example\"}"))
                 .containsExactly("carrel.yaml:2:20: warning: sessions.domain shares the parent"
