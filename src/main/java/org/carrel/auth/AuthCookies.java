@@ -23,6 +23,8 @@ public final class AuthCookies {
     /// Stores the identity provider that the user signed in with, and the hint that identifies the user to that
     /// provider.
     static final String PROVIDER = "carrel_provider";
+    /// On the content host, identifies the user for whom the browser's storage was last cleared.
+    static final String LAST_USER = "carrel_last_user";
     /// The name prefix of the cookie for one sign-in attempt at a provider. The attempt's ID follows the prefix.
     static final String ATTEMPT = "carrel_attempt_";
     private static final String HOST_ONLY = "__Host-";

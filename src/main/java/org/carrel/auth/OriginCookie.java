@@ -13,7 +13,7 @@ import org.carrel.domain.user.Visitor;
 /// hours, and only while the user's portal sign-in lasts.
 ///
 /// A session's cookie is bound to the session ID, which is never reused. The cookie therefore becomes useless when the
-/// session ends.
+/// session ends. The content host has one cookie for all editors, so a new user replaces the previous one.
 final class OriginCookie {
     private static final String PURPOSE = "origin cookie";
 

@@ -22,9 +22,14 @@ import org.carrel.domain.session.SessionId;
 ///
 /// The session's node stores the code (`HandOverCodes`), so each step can go through a different gateway. For a
 /// service, the node of one replica stores the code.
+///
+/// All users of a browser share the content host's web origin. A user therefore gets its cookie only after the
+/// browser has removed what the previous user left there (ADR 144).
 public final class OriginHandover {
     static final Duration VERIFIER_LIFETIME = Duration.ofMinutes(15);
     private static final String PURPOSE = "hand-over";
+    private static final String LAST_USER_PURPOSE = "last user of the content host";
+    private static final Duration LAST_USER_LIFETIME = Duration.ofDays(365);
 
     private final Signer signer;
     private final OriginCookie cookies;
@@ -38,6 +43,10 @@ public final class OriginHandover {
     /// @param cookie the verifier cookie to set on the web origin of the session or service, or empty if another
     ///     tab has already received one
     public record StartResult(String challenge, Optional<Header> cookie) {}
+
+    /// @param cookie the origin's sign-in cookie. With a ticket, this header deletes the previous user's cookie
+    /// @param ticket present if the browser must first be cleared for this user; see [#lastUserCookie]
+    public record Redemption(Header cookie, Optional<String> ticket) {}
 
     public StartResult start(RequestHead head) {
         Optional<String> present =
@@ -62,12 +71,12 @@ public final class OriginHandover {
     /// @throws IOException if the session's node does not respond
     public Optional<Header> redeem(HandOverCodes codes, String code, SessionId session, RequestHead head)
             throws IOException, InterruptedException {
-        return redeem(codes, code, session, new Origin.OfSession(session), head);
+        return redeem(codes, code, session, new Origin.OfSession(session), head).map(Redemption::cookie);
     }
 
     /// @param codeHolder the session on whose node the code is stored
     /// @param target the origin to which the request was sent
-    public Optional<Header> redeem(
+    public Optional<Redemption> redeem(
             HandOverCodes codes, String code, SessionId codeHolder, Origin target, RequestHead head)
             throws IOException, InterruptedException {
         if (!Secrets.isWellFormed(code)) return Optional.empty();
@@ -77,6 +86,34 @@ public final class OriginHandover {
         return codes.redeem(codeHolder, code, challenge)
                 .flatMap(kept -> signer.verify(PURPOSE, kept))
                 .flatMap(SignedIn::parse)
-                .map(portal -> cookies.write(portal, target, head));
+                .map(portal -> signIn(portal, target, head));
+    }
+
+    /// A frame on another site has separate storage, which a page of Carrel cannot be relied on to clear.
+    private Redemption signIn(SignedIn portal, Origin target, RequestHead head) {
+        String user = Secrets.digest(portal.user().value());
+        boolean isShared = target.equals(Origin.CONTENT_HOST) && !AuthCookies.isFrame(head);
+        return isShared && !isLastUser(user, head)
+                ? new Redemption(
+                        AuthCookies.clear(head.scheme(), AuthCookies.SESSION),
+                        Optional.of(signer.sign(LAST_USER_PURPOSE, user)))
+                : new Redemption(cookies.write(portal, target, head), Optional.empty());
+    }
+
+    /// A missing cookie counts as another user, because a script can make the browser drop cookies.
+    private boolean isLastUser(String user, RequestHead head) {
+        return AuthCookies.find(head, AuthCookies.LAST_USER)
+                .one()
+                .flatMap(value -> signer.verify(LAST_USER_PURPOSE, value))
+                .filter(user::equals)
+                .isPresent();
+    }
+
+    /// Returns the cookie that marks the browser as cleared for the ticket's user, or empty if the ticket is
+    /// invalid. The cookie signs nobody in.
+    public Optional<Header> lastUserCookie(String ticket, RequestHead head) {
+        return signer.verify(LAST_USER_PURPOSE, ticket)
+                .map(user -> signer.sign(LAST_USER_PURPOSE, user))
+                .map(value -> AuthCookies.set(head.scheme(), AuthCookies.LAST_USER, value, LAST_USER_LIFETIME));
     }
 }

@@ -212,7 +212,7 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
     private Optional<Identity> byFrameCookie(RequestHead head, Origin origin) {
         Optional<SignedIn> fromCookie = switch (origin) {
             case Origin.BelowPortal _ -> frames.read(head).map(FrameCookie.Framed::signedIn);
-            case Origin.OfSession _ ->
+            case Origin.OfSession _, Origin.OfContentHost _ ->
                 AuthCookies.find(head, AuthCookies.FRAME).one().flatMap(value -> origins.read(value, origin, head));
             case Origin.OfPortal _, Origin.OfService _ -> Optional.empty();
         };

@@ -29,6 +29,8 @@ record SignedIn(
     /// Distinguishes a service from a session, because no session ID starts with this character.
     private static final String SERVICE_PREFIX = "@";
 
+    private static final String CONTENT_HOST = "*";
+
     String text() {
         return String.join(
                 "|",
@@ -45,6 +47,7 @@ record SignedIn(
     private static String formatAudience(Origin audience) {
         return switch (audience) {
             case Origin.OfPortal _, Origin.BelowPortal _ -> "";
+            case Origin.OfContentHost _ -> CONTENT_HOST;
             case Origin.OfSession(var id) -> id.value();
             case Origin.OfService(var app) -> SERVICE_PREFIX + app;
         };
@@ -52,6 +55,7 @@ record SignedIn(
 
     private static Origin audience(String encoded) {
         if (encoded.isEmpty()) return Origin.PORTAL;
+        if (encoded.equals(CONTENT_HOST)) return Origin.CONTENT_HOST;
         return encoded.startsWith(SERVICE_PREFIX)
                 ? new Origin.OfService(new AppId(encoded.substring(SERVICE_PREFIX.length())))
                 : new Origin.OfSession(new SessionId(encoded));

@@ -113,6 +113,11 @@ public final class CoreKeys {
             .scope(SettingScope.SHARED)
             .help("The wildcard domain under which each session gets [its own host"
                     + " name](security.md#session-origins).");
+    static final Setting<String> SESSIONS_CONTENT_HOST = SESSIONS.declare(
+                    "content-host", parsedBy(HostClaims::parseHost))
+            .scope(SettingScope.SHARED)
+            .help("A second host name that serves [only each user's own editors](security.md#content-host), for a"
+                    + " server without a wildcard domain.");
     static final Setting<Map<String, String>> SESSIONS_ACCOUNTS = SESSIONS.declare("accounts", mapOf(text()))
             .scope(SettingScope.LOCAL)
             .help("A mapping from Carrel users to the [Linux accounts](security.md#use-system-accounts) under"

@@ -12,7 +12,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.route.Addresses;
 
-/// Tracks which host names are in use. Each host name has only one use: the portal, one service, or session origins.
+/// Tracks which host names are in use. Each host name has only one use: the portal, one service, or sessions.
 public final class HostClaims {
     /// The maximum number of host names of one service.
     static final int MAX_HOSTS = 10;
@@ -22,19 +22,22 @@ public final class HostClaims {
 
     private final List<String> portal;
     private final Optional<String> contentDomain;
+    private final Optional<String> contentHost;
     private final Map<String, AppId> owners = new HashMap<>();
 
     /// @param portal the portal's host names, in lower case
     /// @param contentDomain the wildcard domain of session origins, without the leading `*.`
-    public HostClaims(List<String> portal, Optional<String> contentDomain) {
+    /// @param contentHost the host name for editors, in lower case
+    public HostClaims(List<String> portal, Optional<String> contentDomain, Optional<String> contentHost) {
+        this.contentHost = contentHost;
         this.portal = List.copyOf(portal);
         this.contentDomain = contentDomain.map(domain -> domain.toLowerCase(Locale.ROOT));
     }
 
     /// Returns an instance in which the apps of the settings file have already claimed their host names.
     static HostClaims of(Settings settings) {
-        HostClaims claims =
-                new HostClaims(settings.http().hosts(), settings.http().contentDomain());
+        Settings.Http http = settings.http();
+        HostClaims claims = new HostClaims(http.hosts(), http.contentDomain(), http.contentHost());
         for (App app : settings.catalog().apps())
             for (String host : app.service().map(Service::hosts).orElse(List.of()))
                 claims.owners.putIfAbsent(host, app.id());
@@ -73,6 +76,9 @@ public final class HostClaims {
                 .isPresent())
             throw new IllegalArgumentException("cannot be " + host + ", because host names under " + contentDomain.get()
                     + " are reserved for sessions (sessions.domain); choose a name outside that domain");
+        if (contentHost.filter(host::equals).isPresent())
+            throw new IllegalArgumentException("cannot be " + host
+                    + ", which is reserved for editors (sessions.content-host); choose a different host name");
         AppId owner = owners.putIfAbsent(host, app);
         if (owner != null)
             throw new IllegalArgumentException(

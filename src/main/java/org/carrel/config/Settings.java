@@ -127,6 +127,7 @@ public record Settings(
     /// @param hosts the portal's host names in lower case, in addition to localhost and the machine's own addresses
     /// @param publicUrl the portal's public URL, if it cannot be derived; see [#portal()]
     /// @param contentDomain the wildcard domain for session origins, without `*.`, or empty for path mode
+    /// @param contentHost the host name for editors, which can be set only in path mode
     /// @param insecure whether the administrator allows plain HTTP from other machines
     /// @param tls the source of the listener's certificate, or empty for plain HTTP
     /// @param trustedProxies the proxies whose `X-Forwarded-…` headers are trusted
@@ -135,6 +136,7 @@ public record Settings(
             List<String> hosts,
             Optional<URI> publicUrl,
             Optional<String> contentDomain,
+            Optional<String> contentHost,
             boolean insecure,
             Optional<Tls> tls,
             List<AddressRange> trustedProxies,

@@ -392,6 +392,10 @@ public final class SettingsCheck {
         String origins = settings.http()
                 .contentDomain()
                 .map(domain -> "each session has its own host name under *." + domain)
+                .or(() -> settings.http()
+                        .contentHost()
+                        .map(host -> "editors use the content host " + host
+                                + "; other apps use path mode, which is safe only for trusted apps"))
                 .orElse("path mode: all sessions use the portal's host name, which is safe only for trusted apps");
         return "  listens on "
                 + settings.http().listen().stream().map(Object::toString).collect(Collectors.joining(", ")) + "\n  "

@@ -35,6 +35,7 @@ import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.route.Addresses;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UidRange;
 import org.carrel.domain.visitor.VisitorLimits;
@@ -96,8 +97,10 @@ public final class SettingsReader {
                     .toList();
         boolean loopback = listen.stream().allMatch(Listen::isLoopback);
         SectionReader sessions = top.sectionOrEmpty(CoreKeys.SESSIONS);
-        Optional<String> domain =
-                sessions.find(CoreKeys.SESSIONS_DOMAIN).orElse(loopback ? Optional.of("localhost") : Optional.empty());
+        Optional<String> contentHost = sessions.find(CoreKeys.SESSIONS_CONTENT_HOST);
+        Optional<String> domain = sessions.find(CoreKeys.SESSIONS_DOMAIN)
+                .orElse(loopback && contentHost.isEmpty() ? Optional.of("localhost") : Optional.empty());
+        contentHost.ifPresent(name -> checkContentHost(sessions, name, domain, hosts));
         SessionLogSettings sessionLogs = SessionLogSettings.read(sessions);
         SystemAccountMapping accounts =
                 AccountReader.read(sessions, CoreKeys.SESSIONS_ACCOUNTS).orElse(SystemAccountMapping.NONE);
@@ -126,7 +129,8 @@ public final class SettingsReader {
         Optional<Settings.Tls> tls = tls(top, base);
         if (!loopback && !insecure && !top.has(CoreKeys.TLS)) refusePlainHttp(top, listen, proxies);
 
-        Settings.Catalog catalog = catalog(top, base, new HostClaims(hosts, domain), node.capacity(), providers);
+        HostClaims claims = new HostClaims(hosts, domain, contentHost);
+        Settings.Catalog catalog = catalog(top, base, claims, node.capacity(), providers);
         SectionReader homes = top.sectionOrEmpty(CoreKeys.HOMES);
         Settings settings = new Settings(
                 new Settings.Http(
@@ -134,6 +138,7 @@ public final class SettingsReader {
                         hosts,
                         publicUrl(top, hosts),
                         domain,
+                        contentHost,
                         insecure,
                         tls,
                         proxies,
@@ -431,6 +436,20 @@ public final class SettingsReader {
                     CoreKeys.LISTEN,
                     PLAIN_HTTP + "; use a firewall so" + " that only the proxies in trusted-proxies can connect to "
                             + listen.getFirst());
+    }
+
+    private static void checkContentHost(
+            SectionReader sessions, String name, Optional<String> domain, List<String> hosts) {
+        if (domain.isPresent())
+            sessions.error(
+                    CoreKeys.SESSIONS_CONTENT_HOST,
+                    "cannot be used with a wildcard in `sessions.domain`, which already isolates editors;"
+                            + " remove one of the two");
+        if (hosts.contains(name) || name.equals("localhost") || Addresses.isIpAddress(name))
+            sessions.error(
+                    CoreKeys.SESSIONS_CONTENT_HOST,
+                    "cannot be " + name + ", which is an address of the portal; choose a host name that is not in"
+                            + " `hosts`");
     }
 
     /// Warns if the portal and the sessions share a parent domain. A session's page can set cookies for any parent

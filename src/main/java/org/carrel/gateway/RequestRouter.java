@@ -157,9 +157,10 @@ final class RequestRouter {
 
     private RoutingDecision session(ClientIdentity client, RawRequest request, Destination.InSession place) {
         Identity identity = client.identify(request, place.origin());
-        Optional<Document> document = parts.views.current().sessions().containsKey(place.id())
-                ? Optional.empty()
-                : parts.documents.find(place.id());
+        // The content host serves no documents, because other users wrote their scripts.
+        boolean isSession = place.origin().equals(Origin.CONTENT_HOST)
+                || parts.views.current().sessions().containsKey(place.id());
+        Optional<Document> document = isSession ? Optional.empty() : parts.documents.find(place.id());
         if (document.isPresent())
             return new DocumentRouter(parts.documents, place)
                     .route(

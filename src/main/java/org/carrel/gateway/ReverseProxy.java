@@ -5,7 +5,9 @@ import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
 import org.carrel.cluster.SharingAnswer;
 import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
+import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.UserId;
 import org.carrel.gateway.http1.RawRequest;
@@ -36,8 +38,10 @@ final class ReverseProxy implements PendingAdmission.Caller {
     private void forward(GatewayClient client, RawRequest request, RoutingDecision.Proxy target, HeldLease held) {
         ProxyRules rules = held.open.rules();
         boolean keepsPrefix = rules.prefix() == ProxyRules.Prefix.KEEP;
+        Optional<String> otherHost = otherHost(client, request, target);
         if (!target.destination().ownOrigin() && !rules.allowsJoiningInPathMode() && isParticipant(client, target))
             sendErrorPage(client, request, target, new ProxyFailure.Refused(403, SharingAnswer.NEEDS_OWN_ORIGIN));
+        else if (otherHost.isPresent()) ResponseEncoder.reply(client, request, redirectTo(otherHost.get(), request));
         // A service needs no redirect, because it was started with the path under which it is served.
         else if (keepsPrefix
                 && target.destination().prefix().isEmpty()
@@ -47,6 +51,29 @@ final class ReverseProxy implements PendingAdmission.Caller {
                 && isSignOut(target, request, rules.signOut().get()))
             sendErrorPage(client, request, target, new ProxyFailure.SigningOut());
         else ProxyExchange.start(client, request, target, held, this);
+    }
+
+    /// Keeps editors off the portal's host, and everything else off the content host. Every request to a
+    /// session passes this check, whichever link the browser has followed.
+    /// @return the host and port that serve the session, or empty if the request has reached the right host
+    private static Optional<String> otherHost(GatewayClient client, RawRequest request, RoutingDecision.Proxy target) {
+        GatewayContext parts = client.loop().parts;
+        Addresses addresses = parts.addresses.get();
+        if (addresses.contentHost().isEmpty()) return Optional.empty();
+        Optional<String> contentHost = parts.views
+                .current()
+                .session(target.destination().id())
+                .filter(_ -> !isParticipant(client, target))
+                .flatMap(session -> addresses.contentAuthority(session, request.authority()));
+        if (!target.destination().origin().equals(Origin.CONTENT_HOST)) return contentHost;
+        return contentHost.isPresent()
+                ? Optional.empty()
+                : Optional.of(addresses.contentHost().get().portal() + Addresses.portIn(request.authority()));
+    }
+
+    private static Answer.Whole redirectTo(String authority, RawRequest request) {
+        String query = request.query().isEmpty() ? "" : "?" + request.query();
+        return Answer.redirect(307, "//" + authority + request.path() + query);
     }
 
     /// This runs after the admission, so a user without access still cannot tell that the session exists.

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.carrel.base.Closer;
 import org.carrel.base.audit.Audit;
 import org.carrel.config.Configuration;
@@ -13,6 +15,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.config.catalog.NodeAppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.route.Addresses;
+import org.carrel.domain.route.ContentHost;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.host.StateDirectory;
@@ -28,6 +31,8 @@ public final class AppServices {
     public final DownloadingAppCatalog sources;
     final LocalAppReadiness readiness;
     private final Addresses fixedAddresses;
+    private final Optional<ContentHost> contentHost;
+    private volatile BooleanSupplier hasOlderGateway = () -> false;
     private final Optional<String> engineName;
     private AppCatalog catalog;
 
@@ -46,7 +51,10 @@ public final class AppServices {
         readiness = new LocalAppReadiness(app -> !kinds.missingPackages(app).isEmpty(), time);
         engineName = settings.node().engine();
         this.processLauncher = processLauncher;
-        fixedAddresses = new SettingsMapping(settings).addresses();
+        SettingsMapping mapping = new SettingsMapping(settings);
+        fixedAddresses = mapping.addresses();
+        contentHost =
+                settings.http().contentHost().map(name -> new ContentHost(name, mapping.portalHost(), kinds.editors()));
         processLauncher.identifyUsersWith(users.registry);
         launchers = LauncherRegistry.open(processLauncher, engine, settings, time, closer);
         configured = closer.add(LiveAppCatalog.open(
@@ -95,6 +103,16 @@ public final class AppServices {
 
     /// Returns the web addresses that Carrel currently serves. They change when services are added or removed.
     public Addresses addresses() {
-        return fixedAddresses.with(configured.services());
+        Addresses addresses = fixedAddresses.with(configured.services());
+        if (contentHost.isEmpty()) return addresses;
+        ContentHost host = contentHost.get();
+        // An older gateway rejects the name. This gateway still accepts it, so that a certificate can be validated.
+        return addresses.with(
+                hasOlderGateway.getAsBoolean() ? new ContentHost(host.name(), host.portal(), Set.of()) : host);
+    }
+
+    /// Keeps editors in path mode while the condition is true.
+    void suspendContentHostWhile(BooleanSupplier hasOlderGateway) {
+        this.hasOlderGateway = hasOlderGateway;
     }
 }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.config.catalog.FrameworkLauncher;
@@ -134,6 +135,13 @@ public final class KindRegistry {
     public Optional<String> runTrial(App app) {
         return findProblem(app)
                 .or(() -> Optional.ofNullable(kinds.get(app.kind())).flatMap(kind -> kind.trial(app)));
+    }
+
+    /// Returns the kinds in which users edit and run their own files.
+    Set<KindId> editors() {
+        return kinds.keySet().stream()
+                .filter(kind -> traits.has(kind, KindTrait.KEEPS_FILES))
+                .collect(Collectors.toSet());
     }
 
     /// Returns whether clients reach apps of this kind through a dedicated TCP port.

@@ -31,6 +31,7 @@ import org.carrel.launch.engine.EngineLauncher;
 import org.carrel.peer.legacy.LegacyGrants;
 import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.peer.transport.FrontTunnels;
+import org.carrel.server.health.ContentHostAlerts;
 import org.carrel.server.health.LoopAlerts;
 import org.carrel.server.health.SettingsMismatchAlerts;
 import org.carrel.server.metrics.TrafficGauges;
@@ -119,6 +120,12 @@ public final class Server implements AutoCloseable {
                 node.extensions.provide(
                         AlertSource.class,
                         new SettingsMismatchAlerts(settings.node().name(), cluster.views, cluster.nodes));
+            if (settings.http().contentHost().isPresent()) {
+                var alerts = new ContentHostAlerts(
+                        cluster.views, settings.http().contentHost().get());
+                node.apps.suspendContentHostWhile(alerts::isSuspended);
+                node.extensions.provide(AlertSource.class, alerts);
+            }
             cluster.reconcileLegacyMetadata(new LegacyGrants(
                     sessions.grants.records(), node.users.registry, agent(), cluster.nodes, node.time));
 

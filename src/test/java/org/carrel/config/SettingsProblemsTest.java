@@ -454,6 +454,15 @@ class SettingsProblemsTest {
     }
 
     @Test
+    void the_content_host_has_no_other_use() {
+        String host = "hosts: [r.lab.example]\nsessions: {content-host: ";
+        assertThat(findings(host + "e.lab.example}")).isEmpty();
+        assertThat(findings(host + "r.lab.example}")).anyMatch(line -> line.contains("an address of the portal"));
+        assertThat(findings(host + "e.lab.example, domain: \"*.content.example\"}"))
+                .anyMatch(line -> line.contains("cannot be used with a wildcard"));
+    }
+
+    @Test
     void a_public_suffix_is_not_a_shared_parent_domain() {
         assertThat(findings("hosts: [r.one.ac.uk]\nsessions: {domain: \"*.two.ac.uk\"}"))
                 .isEmpty();

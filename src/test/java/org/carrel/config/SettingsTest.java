@@ -123,6 +123,7 @@ class SettingsTest {
                                         List.of(),
                                         Optional.empty(),
                                         Optional.of("localhost"),
+                                        Optional.empty(),
                                         false,
                                         Optional.empty(),
                                         List.of(),
@@ -368,6 +369,7 @@ class SettingsTest {
                                         List.of("r.lab.example", "r2"),
                                         Optional.of(URI.create("https://r.lab.example:8443")),
                                         Optional.of("r-content.test"),
+                                        Optional.empty(),
                                         true,
                                         Optional.of(new Settings.Tls.PemFiles(
                                                 directory.resolve("tls.crt"), Path.of("/etc/tls.key"))),

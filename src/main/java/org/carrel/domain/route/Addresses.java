@@ -4,12 +4,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.ProxyRules;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 
 /// Maps host names and paths to their destinations. This record is the only definition of Carrel's URL layout.
 /// * A session with its own host name gets all paths on `<id>.<contentDomain>` except `/.carrel/`.
 /// * A published document has a permanent ID, and is addressed like a session with that ID.
 /// * A service with its own host name gets all paths on that host except `/.carrel/`.
+/// * An editor gets `/s/<id>/` on the content host, if there is one.
 ///
 /// The portal's host serves these paths:
 /// * `/s/<id>/` for a session in path mode. Path mode applies if the host is an IP address or `contentDomain` is empty.
@@ -20,7 +22,12 @@ import org.carrel.domain.session.SessionId;
 /// @param hosts the portal's host names in lower case, including this node's IP addresses
 /// @param contentDomain the parent domain of the sessions' host names, such as `localhost`
 /// @param services the services' host names. The host names of the portal and of sessions take precedence
-public record Addresses(Set<String> hosts, Optional<String> contentDomain, ServiceAddresses services) {
+/// @param contentHost the host for editors, which exists only if `contentDomain` is empty
+public record Addresses(
+        Set<String> hosts,
+        Optional<String> contentDomain,
+        ServiceAddresses services,
+        Optional<ContentHost> contentHost) {
     /// The path prefix that Carrel reserves for itself on a session's host name.
     public static final String RESERVED_PREFIX = "/.carrel";
 
@@ -30,17 +37,27 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     public static final String FRONT_PREFIX = "/rserve/";
     /// The path prefix of the editors' shared scripts: on the `scriptHost`, or in path mode on the portal's host.
     public static final String SCRIPT_PREFIX = RESERVED_PREFIX + "/scripts/";
+    /// The path that combines the event streams of all tabs of one web origin.
+    public static final String EVENTS_PATH = RESERVED_PREFIX + "/events";
+
+    /// On the content host, the combined stream belongs to no session. Each stream in it is located separately.
+    private static final Destination CONTENT_HOST_EVENTS = new Destination.SessionResource(
+            new SessionId("a".repeat(SessionId.LENGTH)), "", Origin.CONTENT_HOST, "/events");
 
     public Addresses {
         hosts = Set.copyOf(hosts);
     }
 
     public Addresses(Set<String> hosts, Optional<String> contentDomain) {
-        this(hosts, contentDomain, ServiceAddresses.NONE);
+        this(hosts, contentDomain, ServiceAddresses.NONE, Optional.empty());
     }
 
     public Addresses with(ServiceAddresses other) {
-        return new Addresses(hosts, contentDomain, other);
+        return new Addresses(hosts, contentDomain, other, contentHost);
+    }
+
+    public Addresses with(ContentHost other) {
+        return new Addresses(hosts, contentDomain, services, Optional.of(other));
     }
 
     /// Returns whether Carrel serves the given host name.
@@ -49,7 +66,21 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         return hosts.contains(host)
                 || originOf(host).isPresent()
                 || services.serviceAt(host).isPresent()
-                || isScriptHost(host);
+                || isScriptHost(host)
+                || isContentHost(host);
+    }
+
+    private boolean isContentHost(String host) {
+        return contentHost.isPresent() && contentHost.get().name().equals(host);
+    }
+
+    /// Returns the content host and its port, if the session's owner opens the session there. A browser that
+    /// reaches the portal by IP address may be unable to resolve the name, so it gets path mode.
+    /// @param authority the host and port of the browser's current request
+    public Optional<String> contentAuthority(Session session, String authority) {
+        return contentHost
+                .filter(it -> it.serves(session) && !isIpAddress(hostIn(authority)))
+                .map(it -> it.name() + portIn(authority));
     }
 
     /// Returns the host name that serves shared scripts to sessions with their own host names. There is none below
@@ -71,6 +102,7 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     public Destination locate(String host, String authority, String path, String query) {
         Optional<SessionId> own = originOf(host);
         if (own.isPresent()) return onOwnOrigin(own.get(), path);
+        if (isContentHost(host)) return onContentHost(authority, path, query);
         if (path.startsWith(SCRIPT_PREFIX) && (hosts.contains(host) ? !hasOwnOrigins(host) : isScriptHost(host)))
             return new Destination.SharedScript(path.substring(SCRIPT_PREFIX.length()));
         if (!hosts.contains(host))
@@ -84,19 +116,37 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
             return MachinePath.parse(path)
                     .map(machine -> ofMachine(machine, host, authority, path, query))
                     .orElseGet(Destination.Portal::new);
+        return ofSession(Origin.BELOW_PORTAL, authority, path, query);
+    }
+
+    private Destination onContentHost(String authority, String path, String query) {
+        if (path.startsWith(SESSION_PREFIX)) return ofSession(Origin.CONTENT_HOST, authority, path, query);
+        if (path.startsWith(SCRIPT_PREFIX)) return new Destination.SharedScript(path.substring(SCRIPT_PREFIX.length()));
+        return path.equals(EVENTS_PATH) ? CONTENT_HOST_EVENTS : toPortal(authority);
+    }
+
+    private Destination toPortal(String authority) {
+        return new Destination.Redirect(302, "//" + contentHost.orElseThrow().portal() + portIn(authority) + "/");
+    }
+
+    private Destination ofSession(Origin origin, String authority, String path, String query) {
         int end = path.indexOf('/', SESSION_PREFIX.length());
         String id = end < 0 ? path.substring(SESSION_PREFIX.length()) : path.substring(SESSION_PREFIX.length(), end);
-        if (!SessionId.isWellFormed(id)) return new Destination.Unroutable(404, "session not found");
+        if (!SessionId.isWellFormed(id))
+            return origin.isOnPortalsHost()
+                    ? new Destination.Unroutable(404, "session not found")
+                    : toPortal(authority);
         if (end < 0) return new Destination.Redirect(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
-        if (hasOwnOrigins(host)) return redirectToOrigin(new SessionId(id), authority, path.substring(end), query);
-        return locateInSession(new SessionId(id), SESSION_PREFIX + id, false, path);
+        if (hasOwnOrigins(hostIn(authority)))
+            return redirectToOrigin(new SessionId(id), authority, path.substring(end), query);
+        return locateInSession(new SessionId(id), SESSION_PREFIX + id, origin, path);
     }
 
     private Destination ofMachine(MachinePath machine, String host, String authority, String path, String query) {
         String rest = path.substring(machine.prefix().length());
         if (rest.isEmpty()) return new Destination.Redirect(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
         if (hasOwnOrigins(host)) return redirectToOrigin(machine.session(), authority, rest, query);
-        return locateInSession(machine.session(), machine.prefix(), false, path);
+        return locateInSession(machine.session(), machine.prefix(), Origin.BELOW_PORTAL, path);
     }
 
     private static Destination atFront(String name) {
@@ -141,7 +191,13 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
 
     /// Returns the URL of a session for a user who reaches the portal at the given authority.
     /// @param authority the host and port that the user's browser uses for the portal
-    public String addressOf(SessionId id, ProxyRules rules, String scheme, String authority) {
+    public String addressOf(Session session, ProxyRules rules, String scheme, String authority) {
+        return contentAuthority(session, authority)
+                .map(it -> scheme + "://" + it + SESSION_PREFIX + session.id() + "/")
+                .orElseGet(() -> addressOf(session.id(), rules, scheme, authority));
+    }
+
+    String addressOf(SessionId id, ProxyRules rules, String scheme, String authority) {
         String keptPath = rules.prefix() == ProxyRules.Prefix.KEEP ? SESSION_PREFIX + id + "/" : "/";
         if (!hasOwnOrigins(hostIn(authority))) return SESSION_PREFIX + id + "/";
         return originFor(id, scheme, authority) + keptPath;
@@ -208,16 +264,16 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     private Destination onOwnOrigin(SessionId id, String path) {
         String prefix = SESSION_PREFIX + id;
         if (path.equals(prefix)) return new Destination.Redirect(308, prefix + "/");
-        if (path.startsWith(prefix + "/")) return locateInSession(id, prefix, true, path);
-        return locateInSession(id, "", true, path);
+        if (path.startsWith(prefix + "/")) return locateInSession(id, prefix, new Origin.OfSession(id), path);
+        return locateInSession(id, "", new Origin.OfSession(id), path);
     }
 
-    private static Destination locateInSession(SessionId id, String prefix, boolean ownOrigin, String path) {
-        if (!path.startsWith(RESERVED_PREFIX, prefix.length())) return new Destination.InSession(id, prefix, ownOrigin);
+    private static Destination locateInSession(SessionId id, String prefix, Origin origin, String path) {
+        if (!path.startsWith(RESERVED_PREFIX, prefix.length())) return new Destination.InSession(id, prefix, origin);
         String rest = path.substring(prefix.length());
         if (rest.equals(RESERVED_PREFIX)) return new Destination.Redirect(308, prefix + RESERVED_PREFIX + "/");
         if (rest.startsWith(RESERVED_PREFIX + "/"))
-            return new Destination.SessionResource(id, prefix, ownOrigin, rest.substring(RESERVED_PREFIX.length()));
-        return new Destination.InSession(id, prefix, ownOrigin);
+            return new Destination.SessionResource(id, prefix, origin, rest.substring(RESERVED_PREFIX.length()));
+        return new Destination.InSession(id, prefix, origin);
     }
 }

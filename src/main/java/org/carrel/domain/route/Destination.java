@@ -11,10 +11,19 @@ public sealed interface Destination {
     /// The content that a session serves.
     /// @param prefix the path prefix that Carrel adds: `/s/<id>`, or empty if the session is served at the root of
     ///     its own host name
-    /// @param ownOrigin whether the host name belongs only to this session
-    record InSession(SessionId id, String prefix, boolean ownOrigin) implements Destination {
-        public Origin origin() {
-            return ownOrigin ? new Origin.OfSession(id) : Origin.BELOW_PORTAL;
+    record InSession(SessionId id, String prefix, Origin origin) implements Destination {
+        public InSession(SessionId id, String prefix, boolean ownOrigin) {
+            this(id, prefix, ownOrigin ? new Origin.OfSession(id) : Origin.BELOW_PORTAL);
+        }
+
+        /// Returns whether the host name belongs only to this session.
+        public boolean ownOrigin() {
+            return origin instanceof Origin.OfSession;
+        }
+
+        /// Returns the base path of the static files for Carrel's own pages on this host.
+        public String staticBasePath() {
+            return origin.isOnPortalsHost() ? "/web" : prefix + Addresses.RESERVED_PREFIX + "/web";
         }
 
         /// Returns the path without Carrel's prefix.
@@ -45,9 +54,9 @@ public sealed interface Destination {
     /// A resource that Carrel itself serves for a session, such as the toolbar, the sign-in endpoint or the
     /// session's status. These requests never reach the app.
     /// @param path the path after `/.carrel`, starting with `/`
-    record SessionResource(SessionId id, String prefix, boolean ownOrigin, String path) implements Destination {
-        public Origin origin() {
-            return ownOrigin ? new Origin.OfSession(id) : Origin.BELOW_PORTAL;
+    record SessionResource(SessionId id, String prefix, Origin origin, String path) implements Destination {
+        public SessionResource(SessionId id, String prefix, boolean ownOrigin, String path) {
+            this(id, prefix, ownOrigin ? new Origin.OfSession(id) : Origin.BELOW_PORTAL, path);
         }
     }
 

@@ -98,7 +98,8 @@ final class AcmeSection extends SettingsSection<Optional<AcmeSettings>> {
 
     private static List<String> names(Settings.Http http) {
         return Stream.concat(
-                        http.hosts().stream().filter(host -> !host.equals("localhost") && !Addresses.isIpAddress(host)),
+                        Stream.concat(http.hosts().stream(), http.contentHost().stream())
+                                .filter(host -> !host.equals("localhost") && !Addresses.isIpAddress(host)),
                         http
                                 .contentDomain()
                                 .filter(domain -> !domain.equals("localhost"))

@@ -201,7 +201,8 @@ record FramePages(
         return Optional.of(
                 switch (failure) {
                     case ProxyFailure.Unauthenticated _
-                    when destination.ownOrigin() -> handOver.start(head, destination.origin());
+                    when !destination.origin().isOnPortalsHost() ->
+                        handOver.start(head, destination.origin(), destination.id());
                     case ProxyFailure.Unauthenticated _ -> PageWriter.redirect(302, start);
                     case Verdict.NotYet(var session) -> visitorPages.starting(head, destination, session, web);
                     case Verdict.Gone(var end) ->

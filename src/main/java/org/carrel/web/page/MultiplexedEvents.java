@@ -33,7 +33,7 @@ import org.carrel.web.rest.ProblemResponses;
 /// index of its URL and a space. If the stream of one URL is refused or ends, the browser receives a `shut` event that
 /// contains only the index.
 record MultiplexedEvents(PortalLinks links, Auth auth, Pages pages) {
-    static final String PATH = "/.carrel/events";
+    static final String PATH = Addresses.EVENTS_PATH;
     static final String STREAM_PARAMETER = "of";
     static final int MAX_STREAMS = 100;
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.auth.Auth;
 import org.carrel.auth.AuthCookies;
+import org.carrel.auth.Csrf;
 import org.carrel.auth.OriginHandover;
 import org.carrel.auth.identity.HandOverCodes;
 import org.carrel.base.audit.Audit;
@@ -30,6 +31,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Visitor;
 import org.carrel.session.access.Document;
 import org.carrel.session.access.Machines;
+import org.carrel.web.page.PageFacts.UserChangeFacts;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
@@ -54,12 +56,14 @@ record OriginHandoverPages(
     /// the request to the portal, the value names the page's user.
     private static final String QUIET = "quiet";
 
+    private static final String ENTER = Addresses.RESERVED_PREFIX + "/enter?";
+
     private static final Logger LOG = LoggerFactory.getLogger(OriginHandoverPages.class);
 
     /// Handover step 1, on the host of the session or service: redirects to the portal.
-    Answer start(RequestHead head, Origin origin) {
+    Answer start(RequestHead head, Origin origin, SessionId session) {
         OriginHandover.StartResult started = auth.handOver().start(head);
-        String location = toPortal(head, origin, started) + "&next="
+        String location = toPortal(head, origin, session, started) + "&next="
                 + PortalLinks.encoded(SafePath.orRoot(Navigation.target(head)));
         Answer.Whole answer = PageWriter.redirect(302, location);
         return started.cookie()
@@ -77,20 +81,21 @@ record OriginHandoverPages(
         Optional<Principal> principal = request.principal();
         if (principal.isPresent())
             return ApiCall.json(200, Map.of("user", principal.get().user().value()));
-        if (!destination.ownOrigin() || !auth.identities().proxyHeaders().isEmpty()) return ApiCall.json(200, Map.of());
+        Origin origin = destination.origin();
+        if (origin.isOnPortalsHost() || !auth.identities().proxyHeaders().isEmpty()) return ApiCall.json(200, Map.of());
         OriginHandover.StartResult started = auth.handOver().start(head);
-        Answer.Whole answer = ApiCall.json(200, Map.of("url", toPortal(head, destination.origin(), started)));
+        Answer.Whole answer = ApiCall.json(200, Map.of("url", toPortal(head, origin, destination.id(), started)));
         return SignInPages.withHeaders(answer, started.cookie().stream().toList());
     }
 
-    private String toPortal(RequestHead head, Origin origin, OriginHandover.StartResult started) {
-        return links.portalOrigin(head) + "/handover?" + targetParameters(origin, head) + "&challenge="
+    private String toPortal(RequestHead head, Origin origin, SessionId session, OriginHandover.StartResult started) {
+        return links.portalOrigin(head) + "/handover?" + targetParameters(origin, session, head) + "&challenge="
                 + started.challenge();
     }
 
-    private static String targetParameters(Origin origin, RequestHead head) {
+    private static String targetParameters(Origin origin, SessionId session, RequestHead head) {
         return switch (origin) {
-            case Origin.OfSession(var id) -> "session=" + id;
+            case Origin.OfSession _, Origin.OfContentHost _ -> "session=" + session;
             case Origin.OfService(var app) -> "service=" + app + "&host=" + head.host();
             case Origin.OfPortal _, Origin.BelowPortal _ ->
                 throw new IllegalArgumentException(
@@ -166,8 +171,8 @@ record OriginHandoverPages(
         Optional<String> code =
                 issueCode(head, principal, target, request.parameters().getOrDefault("challenge", ""));
         if (code.isEmpty()) return Optional.empty();
-        audit.note(withOrigin(Entry.of(EventType.HAND_OVER, principal.user(), Entry.OK), target.origin())
-                .withRequest(head));
+        Entry entry = Entry.of(EventType.HAND_OVER, principal.user(), Entry.OK);
+        audit.note(withOrigin(entry, target.origin(), target.codeHolder()).withRequest(head));
         String next = SafePath.orRoot(request.parameters().getOrDefault("next", "/"));
         return Optional.of(PageWriter.redirect(
                 302, target.redeemUrl() + more + "code=" + code.get() + "&next=" + PortalLinks.encoded(next)));
@@ -199,13 +204,18 @@ record OriginHandoverPages(
     }
 
     /// Finds the session that the handover request names. The user must have access to the session, and the session
-    /// must have its own host name.
+    /// must have its own host name or be on the content host.
     private Optional<Target> session(Request request, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
         String id = request.parameters().getOrDefault("session", "");
         Addresses addresses = links.addresses().get();
-        if (!SessionId.isWellFormed(id) || addresses.contentDomain().isEmpty()) return Optional.empty();
+        if (!SessionId.isWellFormed(id)) return Optional.empty();
         SessionId own = new SessionId(id);
+        if (addresses.contentDomain().isEmpty())
+            return lookup.findOwnSession(own, principal)
+                    .flatMap(session -> addresses.contentAuthority(session, head.authority()))
+                    .map(authority -> head.scheme() + "://" + authority + Addresses.SESSION_PREFIX + own)
+                    .map(url -> new Target(Origin.CONTENT_HOST, own, codes, url + ENTER));
         boolean isSession = lookup.findUsableSession(own, principal).isPresent();
         boolean isAllowed = isSession
                 || lookup.documents()
@@ -216,8 +226,7 @@ record OriginHandoverPages(
         if (!isAllowed) return Optional.empty();
         HandOverCodes issuer = isSession ? codes : auth.codes();
         String origin = addresses.originFor(own, head.scheme(), head.authority());
-        return Optional.of(
-                new Target(new Origin.OfSession(own), own, issuer, origin + Addresses.RESERVED_PREFIX + "/enter?"));
+        return Optional.of(new Target(new Origin.OfSession(own), own, issuer, origin + ENTER));
     }
 
     /// Finds the service that the handover request names. The requested host will receive the user's identity, so
@@ -240,7 +249,7 @@ record OriginHandoverPages(
                         new Origin.OfService(app.get()),
                         replica,
                         codes,
-                        origin + Addresses.RESERVED_PREFIX + "/enter?copy=" + replica + "&"));
+                        origin + ENTER + "copy=" + replica + "&"));
     }
 
     /// Handover step 3, on the session's host: exchanges the single-use code for a cookie.
@@ -269,14 +278,14 @@ record OriginHandoverPages(
             return ProblemResponses.of(head, 403, "this URL only works when it is opened as a page in a browser");
         String next = SafePath.orRoot(request.parameters().getOrDefault("next", "/"));
         String code = request.parameters().getOrDefault("code", "");
-        Optional<Header> cookie;
+        Optional<OriginHandover.Redemption> redeemed;
         try {
-            cookie = auth.handOver().redeem(codes, code, codeHolder, origin, head);
+            redeemed = auth.handOver().redeem(codes, code, codeHolder, origin, head);
         } catch (IOException failure) {
             return isQuiet(request) ? noContent() : nodeUnreachable(request, codeHolder, failure, web);
         }
-        if (cookie.isEmpty()) {
-            audit.note(withOrigin(Entry.of(EventType.HAND_OVER, "", "refused"), origin)
+        if (redeemed.isEmpty()) {
+            audit.note(withOrigin(Entry.of(EventType.HAND_OVER, "", "refused"), origin, codeHolder)
                     .withRequest(head));
             if (isQuiet(request)) return noContent();
             Optional<Session> visit = visitorPages
@@ -289,13 +298,37 @@ record OriginHandoverPages(
                     ? visitorPages.withoutCookies(request, visit.get(), web, links.portalOrigin(head))
                     : invalidCodePage(request, next, web);
         }
+        Header cookie = redeemed.get().cookie();
+        Answer.Whole answer = isQuiet(request)
+                ? noContent()
+                : redeemed.get()
+                        .ticket()
+                        .map(ticket -> responses.writer().page(head, 200, new UserChangeFacts(ticket, next), web))
+                        .orElseGet(() -> PageWriter.redirect(302, next));
+        // The editors on the content host share one verifier, which another tab may still need.
         return SignInPages.withHeaders(
-                isQuiet(request) ? noContent() : PageWriter.redirect(302, next),
-                List.of(cookie.get(), AuthCookies.clear(head.scheme(), AuthCookies.VERIFIER)));
+                answer,
+                origin.equals(Origin.CONTENT_HOST)
+                        ? List.of(cookie)
+                        : List.of(cookie, AuthCookies.clear(head.scheme(), AuthCookies.VERIFIER)));
     }
 
-    private Entry withOrigin(Entry entry, Origin origin) {
+    /// Clears what the previous user left on the content host, after `userchange.js` has found no other tab.
+    /// The directive `"cookies"` is left out, because it also deletes the cookies of all sibling names, such as
+    /// the portal's. Source: W3C Clear Site Data, "Clear cookies for origin".
+    Answer clearBrowser(Request request) {
+        RequestHead head = request.head();
+        Optional<Header> cookie =
+                auth.handOver().lastUserCookie(request.parameters().getOrDefault("ticket", ""), head);
+        if (cookie.isEmpty() || Csrf.checkOrigin(head).isPresent())
+            return ProblemResponses.of(head, 403, "the request is invalid; open the editor again from the portal");
+        return SignInPages.withHeaders(
+                noContent().with("Clear-Site-Data", "\"cache\", \"storage\""), List.of(cookie.get()));
+    }
+
+    private Entry withOrigin(Entry entry, Origin origin, SessionId session) {
         return switch (origin) {
+            case Origin.OfContentHost _ -> entry.with("session", session);
             case Origin.OfSession(var id) ->
                 lookup.documents()
                         .find(id)

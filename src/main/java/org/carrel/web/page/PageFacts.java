@@ -34,6 +34,16 @@ public interface PageFacts {
     /// @param notices the current notices for all users
     record BrandingFacts(boolean logo, String contact, List<?> notices) {}
 
+    /// The data for `userchange.html`, which clears the content host's web origin for a new user.
+    /// @param ticket the value that the page sends to `/.carrel/clear`
+    /// @param next the path to open afterwards
+    record UserChangeFacts(String ticket, String next) implements PageFacts {
+        @Override
+        public String page() {
+            return "userchange";
+        }
+    }
+
     /// The data for `signin.html`. The page's form posts `user`, `password` and `next` to `/sign-in` as
     /// `application/x-www-form-urlencoded`.
     /// @param title the display name of the installation

@@ -176,6 +176,7 @@ public final class PageWriter {
         List<String> names = new ArrayList<>(
                 now.services().owners().keySet().stream().sorted().toList());
         if (now.hasOwnOrigins(head.host())) now.contentDomain().ifPresent(domain -> names.add("*." + domain));
+        now.contentHost().ifPresent(host -> names.add(host.name()));
         String port = Addresses.portIn(head.authority());
         return names.stream()
                 .map(name -> " " + head.scheme() + "://" + name + port)

@@ -6,6 +6,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.sharing.ShareRole;
+import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.access.Document;
 
@@ -61,9 +63,15 @@ public record PortalLinks(
                 .toList();
     }
 
+    /// Returns whether the content host serves the session to the request's user.
+    boolean isOwnEditor(Session session, Request request) {
+        return addresses.get().contentHost().filter(it -> it.serves(session)).isPresent()
+                && request.principal().map(Principal::user).equals(Optional.of(session.owner()));
+    }
+
     /// Returns the URL of a ready session.
     String addressOf(Session session, RequestHead head) {
-        return addresses.get().addressOf(session.id(), rules.apply(session.kind()), head.scheme(), head.authority());
+        return addresses.get().addressOf(session, rules.apply(session.kind()), head.scheme(), head.authority());
     }
 
     /// Returns the URL of the document's page that the requested app link opens.

@@ -8,7 +8,6 @@ import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
-import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.End;
@@ -40,7 +39,7 @@ record SessionUnavailablePages(
             throws InterruptedException {
         boolean isClosed = failure instanceof Verdict.Gone
                 || failure instanceof Verdict.Absent
-                || failure instanceof ProxyFailure.Unauthenticated && !destination.ownOrigin();
+                || failure instanceof ProxyFailure.Unauthenticated && destination.origin().isOnPortalsHost();
         Optional<Answer> bookmark = isClosed
                 ? new BookmarkRedirect(links, lookup).of(request, destination.id(), Navigation.target(request.head()))
                 : Optional.empty();
@@ -48,7 +47,7 @@ record SessionUnavailablePages(
         Optional<Session> visit = visitorPages.findVisitorSession(destination.id());
         Optional<Answer> special = visit.isEmpty() && Navigation.isFrame(request.head())
                 ? frames.unavailablePage(
-                        request, destination, failure, portalOrigin(request, destination), staticBasePath(destination))
+                        request, destination, failure, portalOrigin(request, destination), destination.staticBasePath())
                 : visit.flatMap(it -> visitorPages.unavailablePage(
                         request, destination, it, failure, portalOrigin(request, destination)));
         return special.isPresent() ? special.get() : defaultResponse(request, destination, failure);
@@ -110,15 +109,16 @@ record SessionUnavailablePages(
             return error(request, destination, status, "bad-request", "The request is invalid", Message.plain(reason));
         Optional<Session> visit =
                 visitorPages.findVisitorSession(destination.id()).filter(it -> Navigation.wantsVisitorPage(head));
-        if (visit.isPresent() && !destination.ownOrigin()) return visitorPages.redirectToApp(visit.get(), "");
+        boolean isOnPortal = destination.origin().isOnPortalsHost();
+        if (visit.isPresent() && isOnPortal) return visitorPages.redirectToApp(visit.get(), "");
         if (visit.isEmpty() && !Navigation.wantsPage(head))
             return ProblemResponses.withCode(
                             head, 401, "signed-out", "you are not signed in; reload the page to sign in")
                     .with("WWW-Authenticate", "Bearer realm=\"carrel\"");
-        if (destination.ownOrigin()) {
+        if (!isOnPortal) {
             Optional<Origin> service =
                     links.addresses().get().services().serviceAt(head.host()).map(Origin.OfService::new);
-            return handOver.start(head, service.orElseGet(destination::origin));
+            return handOver.start(head, service.orElseGet(destination::origin), destination.id());
         }
         return PageWriter.redirect(302, PortalLinks.signInPath(Navigation.target(head)));
     }
@@ -144,7 +144,7 @@ record SessionUnavailablePages(
                 BOOT_RETRY_INTERVAL.toSeconds());
         return responses
                 .writer()
-                .statusPage(request.head(), 503, facts, staticBasePath(destination))
+                .statusPage(request.head(), 503, facts, destination.staticBasePath())
                 .with("Retry-After", Long.toString(BOOT_RETRY_INTERVAL.toSeconds()));
     }
 
@@ -155,7 +155,7 @@ record SessionUnavailablePages(
             return ProblemResponses.withCode(request.head(), 410, "ended", "the session has ended: " + end.sentence());
         String portal = portalOrigin(request, destination);
         if (session.isPresent())
-            return endedPages.endedPage(request, session.get(), end, portal, staticBasePath(destination));
+            return endedPages.endedPage(request, session.get(), end, portal, destination.staticBasePath());
         EndedFacts facts = new EndedFacts(
                 responses.title(),
                 "The session",
@@ -167,13 +167,16 @@ record SessionUnavailablePages(
                 portal + "/",
                 "",
                 null);
-        return responses.writer().statusPage(request.head(), 410, facts, staticBasePath(destination));
+        return responses.writer().statusPage(request.head(), 410, facts, destination.staticBasePath());
     }
 
     /// Handles a session that was not found. The URL may be a bookmark of a session that ended some time ago.
     private Answer notFound(Request request, Destination.InSession destination) throws InterruptedException {
         Optional<Session> own =
                 request.principal().flatMap(principal -> lookup.findOwnSession(destination.id(), principal));
+        // The content host's cookie may still be that of a previous user, who did not sign out.
+        if (own.isEmpty() && destination.origin().equals(Origin.CONTENT_HOST) && Navigation.wantsPage(request.head()))
+            return handOver.start(request.head(), destination.origin(), destination.id());
         if (own.filter(lookup::isRefusedByAudience).isPresent())
             return error(
                     request,
@@ -185,7 +188,7 @@ record SessionUnavailablePages(
                             "session.access-lost",
                             "Your files were not deleted. Ask an administrator or the app's owners for access."));
         Optional<Answer.Whole> past = endedPages.pastSessionPage(
-                request, destination.id(), portalOrigin(request, destination), staticBasePath(destination));
+                request, destination.id(), portalOrigin(request, destination), destination.staticBasePath());
         return past.isPresent()
                 ? past.get()
                 : error(request, destination, 404, "not-found", "Page not found", PageResponses.NOT_FOUND);
@@ -241,14 +244,10 @@ record SessionUnavailablePages(
                 heading,
                 text,
                 retryable ? "" : portalOrigin(request, destination) + "/",
-                staticBasePath(destination));
+                destination.staticBasePath());
     }
 
     private String portalOrigin(Request request, Destination.InSession destination) {
-        return destination.ownOrigin() ? links.portalOrigin(request.head()) : "";
-    }
-
-    private static String staticBasePath(Destination.InSession destination) {
-        return destination.ownOrigin() ? destination.prefix() + Addresses.RESERVED_PREFIX + "/web" : "/web";
+        return destination.origin().isOnPortalsHost() ? "" : links.portalOrigin(request.head());
     }
 }

@@ -22,6 +22,7 @@ import org.carrel.base.http.Routes;
 import org.carrel.base.http.Routes.Row;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.route.Destination;
+import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -58,23 +59,39 @@ record ToolbarPages(
         return answer(request, routes(destination), destination.path());
     }
 
+    /// On the content host, a script must not read, stop or share any session but the user's own editors.
+    private Handler guarded(Destination.SessionResource destination, Handler handler) {
+        if (!destination.origin().equals(Origin.CONTENT_HOST)) return handler;
+        return request -> lookup.findSession(destination.id())
+                        .filter(session -> !handOver.links().isOwnEditor(session, request))
+                        .isPresent()
+                ? notFound(request)
+                : handler.answer(request);
+    }
+
     Answer answer(Request request, Destination.ServiceResource destination) throws IOException, InterruptedException {
         return answer(request, routes(destination), destination.path());
     }
 
     Routes routes(Destination.SessionResource destination) {
-        Handler enter = request -> destination.ownOrigin() ? handOver.redeem(request, destination) : notFound(request);
-        Handler act = request -> act(request, destination);
+        Origin origin = destination.origin();
+        Handler enter = request -> origin.isOnPortalsHost() ? notFound(request) : handOver.redeem(request, destination);
+        Handler clear =
+                request -> origin.equals(Origin.CONTENT_HOST) ? handOver.clearBrowser(request) : notFound(request);
+        Handler state = guarded(destination, request -> state(request, destination));
+        Handler events = guarded(destination, request -> events(request, destination));
+        Handler act = guarded(destination, request -> act(request, destination));
         return new Routes(
                 List.of(
                         new Row("GET", "/enter", AccessRule.ANYONE, enter),
+                        new Row("POST", "/clear", AccessRule.ANYONE, clear),
                         new Row(
                                 "GET",
                                 "/handover",
                                 AccessRule.ANYONE,
                                 request -> handOver.status(request, destination)),
-                        new Row(Routes.READ, "/state", AccessRule.SESSION, request -> state(request, destination)),
-                        new Row("GET", "/events", AccessRule.SESSION, request -> events(request, destination)),
+                        new Row(Routes.READ, "/state", AccessRule.SESSION, state),
+                        new Row("GET", "/events", AccessRule.SESSION, events),
                         new Row("POST", "/extend", AccessRule.SESSION, act),
                         new Row("POST", "/input", AccessRule.SESSION, act),
                         new Row("POST", "/stop", AccessRule.SESSION, act),

@@ -283,7 +283,7 @@ final class VisitorPages {
     Optional<Answer> unavailablePage(
             Request request, Destination.InSession destination, Session session, ProxyFailure failure, String portal) {
         if (!Navigation.wantsVisitorPage(request.head())) return Optional.empty();
-        String web = destination.ownOrigin() ? destination.prefix() + Addresses.RESERVED_PREFIX + "/web" : "/web";
+        String web = destination.staticBasePath();
         return switch (failure) {
             case Verdict.NotYet _ -> Optional.of(starting(request.head(), destination, session, web));
             case Verdict.Gone(var end) -> Optional.of(endedPage(request.head(), session, end, web, portal));

@@ -87,9 +87,7 @@ public record SessionMapper(
                 session.node().value(),
                 session.kind().value(),
                 session.state().word(),
-                addresses
-                        .get()
-                        .addressOf(session.id(), rules.apply(session.kind()), portal.scheme(), portal.authority()),
+                addresses.get().addressOf(session, rules.apply(session.kind()), portal.scheme(), portal.authority()),
                 session.since(),
                 orNull(pidOf(session)),
                 orNull(sample.map(Sample::cpuPercent)),

@@ -37,6 +37,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.route.Addresses;
+import org.carrel.domain.route.ContentHost;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.route.ServiceAddresses;
@@ -234,6 +235,13 @@ public final class GatewayFixture implements AutoCloseable {
 
     public GatewayFixture withDomain(String domain) {
         addresses = new Addresses(addresses.hosts(), Optional.of(domain));
+        return this;
+    }
+
+    /// Switches to path mode, with the content host `editors.localhost` for the given kinds of app.
+    public GatewayFixture withContentHost(Set<KindId> editors) {
+        addresses = new Addresses(addresses.hosts(), Optional.empty())
+                .with(new ContentHost("editors.localhost", "localhost", editors));
         return this;
     }
 

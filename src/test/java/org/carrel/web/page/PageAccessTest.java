@@ -79,7 +79,7 @@ class PageAccessTest {
                     request, beside(id, request.head().path()));
             assertThat(AccessMatrix.check(toolbar, fixture.pages.routes(beside(id, "/")), DENIAL.asPredicate()))
                     .as("the public routes")
-                    .containsOnly("/enter", "/handover", "*");
+                    .containsOnly("/enter", "/clear", "/handover", "*");
         }
     }
 

@@ -104,7 +104,7 @@ public final class PortalPagesFixture implements AutoCloseable {
     public final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
     volatile Machines machines = Machines.NONE;
     public final FakePools pools = new FakePools("rstudio", 1, 1, Optional.empty());
-    private final Addresses addresses;
+    volatile Addresses addresses;
     private static final AppId SITE = new AppId("site");
     final FakeNotices notices = new FakeNotices();
     /// The currently configured branding.
