@@ -18,11 +18,13 @@ import org.carrel.domain.user.UserId;
 /// The administrator's validated answers.
 /// @param host the portal's host name, or empty if the server is reachable only from itself
 /// @param sessionDomain the wildcard name, including `*.`, or empty if there is none
+/// @param contentHost the host name for editors, which is offered if there is no wildcard name
 /// @param cluster whether more machines will follow
 record SetupAnswers(
         Https https,
         Optional<String> host,
         Optional<String> sessionDomain,
+        Optional<String> contentHost,
         UserId administrator,
         List<Software> software,
         boolean cluster) {
@@ -48,7 +50,9 @@ record SetupAnswers(
 
     /// Returns the names that must be in DNS and in the certificate.
     List<String> names() {
-        return Stream.concat(host.stream(), sessionDomain.stream()).toList();
+        return Stream.of(host, sessionDomain, contentHost)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /// Returns the settings that the answers decide. A missing node means that the key is removed.
@@ -74,6 +78,9 @@ record SetupAnswers(
             case LocalOnly _ -> {}
         }
         if (host.isPresent()) settings.put("sessions.domain", json.textNode(sessionDomain.orElse("none")));
+        settings.put(
+                "sessions.content-host",
+                contentHost.<JsonNode>map(json::textNode).orElse(MissingNode.getInstance()));
         return settings;
     }
 

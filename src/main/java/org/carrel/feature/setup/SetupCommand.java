@@ -179,7 +179,9 @@ final class SetupCommand extends ConsoleCommand {
         printList("Steps:", steps.stream().map(SetupPlan.Step::title).toList());
         printList("Warnings:", warnings);
         if (server.settings().http().contentDomain().isEmpty())
-            printList("Path mode:", SetupMessages.PATH_MODE.lines().toList());
+            printList(
+                    "Path mode:",
+                    SetupMessages.pathModeRisks(server.settings().http().contentHost()));
         if (!dryRun)
             confirmAndRun(
                     prompter,
@@ -255,8 +257,7 @@ final class SetupCommand extends ConsoleCommand {
         printList("Steps:", steps.stream().map(SetupPlan.Step::title).toList());
         printList("Changes to " + plan.edit().file() + ":", plan.edit().difference());
         printList("Warnings:", plan.warnings());
-        if (answers.isPathMode())
-            printList("Path mode:", SetupMessages.PATH_MODE.lines().toList());
+        if (answers.isPathMode()) printList("Path mode:", SetupMessages.pathModeRisks(answers.contentHost()));
         printList(
                 "Ask your IT department for:",
                 SetupMessages.requests(answers, plan.settings().cluster()));

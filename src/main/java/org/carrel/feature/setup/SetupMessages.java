@@ -46,11 +46,30 @@ final class SetupMessages {
             RStudio. Published apps need approval, and only Shiny sessions can be shared.
             """;
 
+    static final String CONTENT_HOST_QUESTION = """
+            A second plain DNS name for this server, such as r-editors.lab.example, keeps
+            Jupyter, RStudio and VS Code apart from the portal. A notebook then cannot act
+            as the user who runs it in the portal. This is recommended for a class.
+            Content host, or none""";
+
+    private static final String PATH_MODE_WITH_CONTENT_HOST = """
+            Editors use the content host. Other apps share the portal's host name, and can
+            act as any user who opens them, so install only apps that you trust.
+            Published apps need approval, and only Shiny sessions can be shared.
+            """;
+
     private SetupMessages() {}
+
+    static List<String> pathModeRisks(Optional<String> contentHost) {
+        return (contentHost.isPresent() ? PATH_MODE_WITH_CONTENT_HOST : PATH_MODE)
+                .lines()
+                .toList();
+    }
 
     static String domainQuestion(boolean isAutomatic) {
         return "A wildcard DNS name, such as *.r-content.example, gives each session its own\n"
-                + "host name, so that browsers isolate it. Without one, Carrel uses path mode.\n" + PATH_MODE
+                + "host name, so that browsers isolate it. Without one, Carrel uses path mode,\n"
+                + "and offers a second plain name that keeps editors apart from the portal.\n" + PATH_MODE
                 + (isAutomatic
                         ? "An automatic wildcard certificate requires a program that updates your DNS zone.\n"
                         : "")

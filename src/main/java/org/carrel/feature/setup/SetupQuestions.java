@@ -38,6 +38,12 @@ final class SetupQuestions {
             description = "Wildcard name for sessions, such as *.r-content.example, or none for path mode.")
     Optional<String> sessionDomain = Optional.empty();
 
+    @Option(
+            names = "--content-host",
+            paramLabel = "NAME",
+            description = "Second host name that serves editors if there is no wildcard name, or none.")
+    Optional<String> contentHost = Optional.empty();
+
     @Option(names = "--admin", paramLabel = "USER", description = "User name of the first administrator.")
     Optional<String> administrator = Optional.empty();
 
@@ -127,6 +133,7 @@ final class SetupQuestions {
         rejectUnusedFlags(mode);
         Optional<String> portal = Optional.empty();
         Optional<String> wildcard = Optional.empty();
+        Optional<String> editors = Optional.empty();
         if (!mode.equals("none")) {
             portal = Optional.of(prompter.ask(
                     "--host",
@@ -136,11 +143,19 @@ final class SetupQuestions {
                     HostClaims::parseHost));
             wildcard = prompter.ask(
                             "--session-domain",
-                            sessionDomain,
+                            sessionDomain.or(() -> contentHost.map(_ -> "none")),
                             SetupMessages.domainQuestion(mode.equals("automatic")),
                             "",
                             SettingsReader::domain)
                     .map(domain -> "*." + domain);
+            // A command that has `--session-domain` is complete without this answer, as in earlier versions.
+            if (contentHost.isPresent() || (wildcard.isEmpty() && sessionDomain.isEmpty()))
+                editors = prompter.ask(
+                        "--content-host",
+                        contentHost,
+                        SetupMessages.CONTENT_HOST_QUESTION,
+                        "none",
+                        SetupQuestions::hostOrNone);
         }
         Https encryption = switch (mode) {
             case "automatic" -> askAutomatic(prompter, wildcard.isPresent());
@@ -161,7 +176,7 @@ final class SetupQuestions {
         boolean isCluster = prompter.askYesOrNo(
                 "--cluster or --no-cluster", Optional.ofNullable(cluster), "Will you add more machines?");
         prompter.remember(isCluster ? "--cluster" : "--no-cluster");
-        return new SetupAnswers(encryption, portal, wildcard, user, software, isCluster);
+        return new SetupAnswers(encryption, portal, wildcard, editors, user, software, isCluster);
     }
 
     List<Software> askSoftware(Prompter prompter) throws CommandException {
@@ -181,7 +196,7 @@ final class SetupQuestions {
         return cluster == null
                 && !acceptTerms
                 && keyPasswordFile.isEmpty()
-                && Stream.of(https, host, sessionDomain, administrator, certificate, key, proxy)
+                && Stream.of(https, host, sessionDomain, contentHost, administrator, certificate, key, proxy)
                         .allMatch(Optional::isEmpty)
                 && acmeFlags().stream().allMatch(flag -> flag.value().isEmpty());
     }
@@ -229,6 +244,7 @@ final class SetupQuestions {
     private void rejectUnusedFlags(String mode) throws CommandException {
         Map<String, Optional<String>> unused = new TreeMap<>();
         if (mode.equals("none")) unused.putAll(Map.of("--host", host, "--session-domain", sessionDomain));
+        if (mode.equals("none")) unused.put("--content-host", contentHost);
         if (!mode.equals("files")) unused.putAll(Map.of("--certificate", certificate, "--key", key));
         if (!mode.equals("files")) unused.put(CertificateQuestions.PASSWORD_FLAG, keyPasswordFile);
         if (!mode.equals("proxy")) unused.put("--proxy", proxy);
@@ -237,6 +253,10 @@ final class SetupQuestions {
         if (!unused.isEmpty())
             throw new CommandException(
                     ExitCode.USAGE, String.join(", ", unused.keySet()) + " cannot be used with --https " + mode + ".");
+    }
+
+    private static Optional<String> hostOrNone(String text) {
+        return text.equals("none") ? Optional.empty() : Optional.of(HostClaims.parseHost(text));
     }
 
     static Path file(String text) {

@@ -46,6 +46,7 @@ class SetupTest {
             new SetupAnswers.BehindProxy(InetAddress.getLoopbackAddress()),
             Optional.of("r.lab.example"),
             Optional.of("*.content.example"),
+            Optional.empty(),
             new UserId("ada"),
             List.of(),
             false);
@@ -103,9 +104,16 @@ class SetupTest {
     }
 
     @Test
+    void a_content_host_needs_no_hook() {
+        assertThat(dryRun(0, AUTOMATIC + " --accept-terms --content-host e.lab.example" + REST))
+                .contains("content-host", "A DNS record for e.lab.example")
+                .doesNotContain("_acme-challenge");
+    }
+
+    @Test
     void an_invalid_answer_is_asked_again_and_the_summary_changes_nothing() {
-        assertThat(dryRun(
-                        0, "", "proxy", "https://r.lab.example", "R.lab.example", "none", "", "ada", "r,jupyter", "y"))
+        String[] answers = {"proxy", "https://r.lab.example", "R.lab.example", "none", "", "", "ada", "r,jupyter", "y"};
+        assertThat(dryRun(0, "", answers))
                 .contains(
                         "The answer must be a host name",
                         "will serve https://r.lab.example, with ada",
