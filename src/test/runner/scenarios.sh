@@ -278,7 +278,11 @@ scenario_demo() {
 }
 
 # Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
-scenario_editors() { with_editors junit SecretsPageTest,EditorContractTest; }
+scenario_editors() {
+    with_editors junit SecretsPageTest,EditorContractTest || return
+    # A content host needs a server without a wildcard domain.
+    case $parameters in *' -Dcarrel.origin='*) ;; *) with_editors junit EditorContractTest origin=content ;; esac
+}
 
 # Follow a class through several days on a server from `carrel setup`. The parameters are those of the scenario editors.
 scenario_ordinary_week() { need_renv && with_editors junit OrdinaryWeekTest "renv=$CACHE/renv/lib/R/library" ${small:+origin=own}; }
@@ -286,8 +290,9 @@ scenario_ordinary_week() { need_renv && with_editors junit OrdinaryWeekTest "ren
 # Drain a node under a real RStudio Server, move the home, and resume over TLS. Supply rstudio=PATH_OF_RSERVER.
 scenario_rstudio_drain() { need_rstudio && junit RStudioDrainTest; }
 
-# Sign in, upload a file, survive a crash and reload a Shiny app, in Firefox and in Chromium.
-scenario_browsers() { need_packages firefox-esr && junit BrowsersTest; }
+# Sign in, upload a file, survive a crash and reload a Shiny app, in Firefox and in Chromium. Then check what a
+# notebook can reach from a content host.
+scenario_browsers() { need_packages firefox-esr jupyter-notebook && junit BrowsersTest,ContentHostBrowsersTest; }
 
 # Start JupyterLab from conda-forge with a kernel, and follow nbgitpuller links through the sign-in and a cold start.
 scenario_jupyterlab() {

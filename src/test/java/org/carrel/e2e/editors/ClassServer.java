@@ -39,6 +39,8 @@ final class ClassServer implements AutoCloseable {
     /// Browsers treat all hosts below this name as one site, as they do for a real domain but not for `localhost`.
     private static final String DOMAIN = "sessions.localhost";
 
+    private static final String CONTENT_HOST = "editors.localhost";
+
     private static final String SETTINGS = "/etc/carrel/carrel.yaml";
     /// A repository for R and pip that has the packages `own` and `course`.
     static final String REPOSITORY = "/var/lib/packages";
@@ -59,7 +61,9 @@ final class ClassServer implements AutoCloseable {
                 Files.readString(Path.of("examples/carrel.yaml"))
                         + "publishing: {cran: %1$s, pypi: %1$s}\n".formatted(REPOSITORY) + "teaching: {users: ["
                         + Homework.LECTURER + "]}\n");
-        machine.run("echo 'CARREL_SESSIONS_DOMAIN=*." + DOMAIN + "' >>/etc/default/carrel");
+        String mode =
+                Origin.selected().contains(Origin.CONTENT) ? "CONTENT_HOST=" + CONTENT_HOST : "DOMAIN=*." + DOMAIN;
+        machine.run("echo 'CARREL_SESSIONS_" + mode + "' >>/etc/default/carrel");
         machine.run("carrel service install");
         machine.run("carrel setup --yes --https none --admin admin --no-cluster --install r,jupyter"
                 + (Editor.selected().contains(Editor.RSTUDIO) ? ",rstudio" : ""));
@@ -148,7 +152,12 @@ final class ClassServer implements AutoCloseable {
     /// @param query the options, such as `?size=large`
     Sitting open(String user, Editor editor, Origin origin, String query) throws Exception {
         Sitting sitting = Sitting.open(browser, link(editor, origin) + query, user, editor);
-        assertThat(sitting.page.url()).contains(origin == Origin.OWN ? sitting.id + "." + DOMAIN : "127.0.0.1");
+        String host = switch (origin) {
+            case OWN -> sitting.id + "." + DOMAIN;
+            case PATH -> origin.host;
+            case CONTENT -> CONTENT_HOST;
+        };
+        assertThat(sitting.page.url()).contains(host);
         return sitting;
     }
 

@@ -6,7 +6,9 @@ import java.util.Locale;
 /// Where sessions are served. On a server without a host name, the portal's address decides.
 enum Origin {
     OWN("localhost"),
-    PATH("127.0.0.1");
+    PATH("127.0.0.1"),
+    /// Needs a server without a wildcard domain, so it cannot run together with `OWN`.
+    CONTENT("localhost");
 
     final String host;
 
@@ -14,10 +16,10 @@ enum Origin {
         this.host = host;
     }
 
-    /// Returns both modes, or the one that the parameter `origin` names.
+    /// Returns `OWN` and `PATH`, or the mode that the parameter `origin` names.
     static List<Origin> selected() {
         return System.getProperty("carrel.origin") instanceof String name
                 ? List.of(valueOf(name.toUpperCase(Locale.ROOT)))
-                : List.of(values());
+                : List.of(OWN, PATH);
     }
 }
