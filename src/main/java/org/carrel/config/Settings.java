@@ -151,6 +151,7 @@ public record Settings(
         /// Returns the names that the listener's certificate must cover.
         public List<String> certificateNames() {
             List<String> names = new ArrayList<>(hosts);
+            contentHost.ifPresent(names::add);
             contentDomain.filter(domain -> !domain.equals("localhost")).ifPresent(domain -> names.add("*." + domain));
             return names;
         }

@@ -20,7 +20,7 @@ import org.carrel.base.file.CaFile;
 
 /// Reviews the dates, names, chain and key of the administrator's own certificate. Setup, `carrel check`,
 /// reloads and alerts all use this review (ADR 143). No finding prevents a start.
-/// @param names the portal's host names and the wildcard for sessions, in lower case
+/// @param names the portal's host names, and the content host or the wildcard for sessions, in lower case
 public record CertificateReview(ServerKey pair, List<String> names, Instant now) {
     private static final long MIN_WARNING_DAYS = 14;
     private static final long MAX_WARNING_DAYS = 28;
@@ -45,7 +45,7 @@ public record CertificateReview(ServerKey pair, List<String> names, Instant now)
     private static final AlertType NAMES_MISSING = AlertType.warning(
                     "certificate.names-missing",
                     "the certificate does not cover {names}, so browsers reject it there",
-                    "get a certificate that covers all names in `hosts` and `sessions.domain`")
+                    "get a certificate that covers all names in `hosts`, `sessions.domain` and `sessions.content-host`")
             .per("names")
             .clusterWide();
     private static final AlertType ISSUER_MISSING = AlertType.warning(
@@ -92,10 +92,11 @@ public record CertificateReview(ServerKey pair, List<String> names, Instant now)
 
     /// Returns whether a reload may replace the certificate in use with this one. It may not if browsers would
     /// then reject the portal, because of the dates or because none of its host names is covered.
-    public boolean mayReplace(ServerKey inUse) {
+    /// @param hosts the portal's host names
+    public boolean mayReplace(ServerKey inUse, List<String> hosts) {
         CertificateReview current = new CertificateReview(inUse, names, now);
         if (!current.isWithinDates()) return true;
-        return isWithinDates() && (coversPortal() || !current.coversPortal());
+        return isWithinDates() && (coversPortal(hosts) || !current.coversPortal(hosts));
     }
 
     private X509Certificate own() {
@@ -116,8 +117,8 @@ public record CertificateReview(ServerKey pair, List<String> names, Instant now)
         return Duration.ofDays(Math.clamp(lifetimeDays / 4, MIN_WARNING_DAYS, MAX_WARNING_DAYS));
     }
 
-    private boolean coversPortal() {
-        return names.stream().anyMatch(name -> !name.startsWith("*.") && covers(name));
+    private boolean coversPortal(List<String> hosts) {
+        return hosts.stream().anyMatch(this::covers);
     }
 
     /// Browsers read only the subject alternative names, where a wildcard stands for one label (RFC 9525).

@@ -39,6 +39,7 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
     private final Path chain;
     private final Path key;
     private final List<String> names;
+    private final List<String> hosts;
     private final InstantSource time;
     private final Duration pollInterval;
     private final FileWatch watch;
@@ -51,11 +52,12 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
     private List<Optional<FileStamp>> loadedStamps;
     private List<Optional<FileStamp>> lastStamps;
 
-    private FileCertificate(Path chain, Path key, List<String> names, InstantSource time, Duration pollInterval)
+    private FileCertificate(Path chain, Path key, List<String> names, List<String> hosts, InstantSource time, Duration pollInterval)
             throws UnusableException {
         this.chain = chain;
         this.key = key;
         this.names = List.copyOf(names);
+        this.hosts = List.copyOf(hosts);
         this.time = time;
         this.pollInterval = pollInterval;
         this.loadedStamps = stamps();
@@ -70,19 +72,20 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
 
     /// Opens a certificate that need not cover any name.
     public static FileCertificate open(Path chain, Path key, InstantSource time) throws UnusableException {
-        return open(chain, key, List.of(), time);
+        return open(chain, key, List.of(), List.of(), time);
     }
 
     /// @param names the names that the certificate should cover
+    /// @param hosts the names among them that belong to the portal
     /// @throws UnusableException if the initial certificate cannot be loaded
-    public static FileCertificate open(Path chain, Path key, List<String> names, InstantSource time)
+    public static FileCertificate open(Path chain, Path key, List<String> names, List<String> hosts, InstantSource time)
             throws UnusableException {
-        return open(chain, key, names, time, POLL_INTERVAL);
+        return open(chain, key, names, hosts, time, POLL_INTERVAL);
     }
 
-    static FileCertificate open(Path chain, Path key, List<String> names, InstantSource time, Duration pollInterval)
+    static FileCertificate open(Path chain, Path key, List<String> names, List<String> hosts, InstantSource time, Duration pollInterval)
             throws UnusableException {
-        FileCertificate certificate = new FileCertificate(chain, key, names, time, pollInterval);
+        FileCertificate certificate = new FileCertificate(chain, key, names, hosts, time, pollInterval);
         certificate.logFindings();
         certificate.watcher.startAfter(certificate.nextPoll());
         return certificate;
@@ -128,7 +131,7 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
 
     private void useIfAcceptable(ServedKey next) {
         CertificateReview review = review(next);
-        if (!review.mayReplace(pair())) {
+        if (!review.mayReplace(pair(), hosts)) {
             keepCurrent(review.findings().stream().map(Alert::what).collect(Collectors.joining("; ")));
             return;
         }

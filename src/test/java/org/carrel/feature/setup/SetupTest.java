@@ -97,6 +97,8 @@ class SetupTest {
         String flags = "--https files --host r.lab.example --session-domain *.c.example --certificate " + pfx + REST;
         assertThat(dryRun(2, flags)).contains("--key-password-file");
         assertThat(dryRun(0, flags, "wrong", "secret")).contains("does not cover *.c.example");
+        assertThat(dryRun(0, flags.replace("*.c.example", "none --content-host e.lab.example"), "secret"))
+                .contains("does not cover e.lab.example");
         Path password = Files.writeString(directory.resolve("password"), "secret\n");
         assertThat(dryRun(0, flags + " --key-password-file " + password)).contains("Copy the certificate");
         Files.writeString(password, "wrong\n");

@@ -151,10 +151,11 @@ class FileCertificateTest {
     }
 
     private FileCertificate openForHost() throws UnusableException {
-        return FileCertificate.open(files.certificate(), files.key(), List.of("r.lab.example"), clock, POLL_INTERVAL);
+        List<String> hosts = List.of("r.lab.example");
+        return FileCertificate.open(files.certificate(), files.key(), hosts, hosts, clock, POLL_INTERVAL);
     }
 
     private FileCertificate open() throws UnusableException {
-        return FileCertificate.open(files.certificate(), files.key(), List.of(), InstantSource.system(), POLL_INTERVAL);
+        return FileCertificate.open(files.certificate(), files.key(), List.of(), List.of(), InstantSource.system(), POLL_INTERVAL);
     }
 }
