@@ -118,6 +118,25 @@ class CommandsTest {
     }
 
     @Test
+    void a_user_or_a_node_can_have_the_name_of_the_import_command() {
+        environment.put("CARREL_TOKEN", tokenOf("root", Scope.ADMIN));
+        for (String line : List.of(
+                "home import",
+                "home import --json --yes",
+                "home import --url " + server.url(),
+                "home import --url=" + server.url() + " --without-files",
+                "home --json import",
+                "home -- import",
+                "home restore import",
+                "home move import n1",
+                "home move ada import")) assertThat(run(line.split(" "))).as(line).isEqualTo(4);
+        assertThat(errors()).contains("user not found: import");
+        assertThat(run("home", "restore", "--of", "import")).isZero();
+        assertThat(run("home", "import", "--yes", "ada")).isEqualTo(2);
+        assertThat(errors()).contains("carrel home import USER DIRECTORY");
+    }
+
+    @Test
     void a_missing_resource_exits_with_4() {
         assertThat(run("start", "nothing")).isEqualTo(4);
         assertThat(run("stop", "faithful")).isEqualTo(4);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.concurrent.TimeUnit;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiProtocol;
@@ -18,12 +19,17 @@ import org.carrel.feature.homes.web.HomeInfo;
 import org.carrel.feature.homes.web.HomeList;
 import org.carrel.feature.homes.web.HomeMoveRequest;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Implements `carrel home`, which shows, moves and restores home directories.
 @Command(
         name = "home",
+        preprocessor = HomeCommand.ImportAsName.class,
         description = {
             "Show, move or restore users' home directories.",
             "Use this command when the nodes do not share home directories."
@@ -67,6 +73,30 @@ public final class HomeCommand extends ApiCommand {
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
+
+    /// A user or a node can have the name `import`. That word selects the subcommand only if it comes first, and
+    /// if something other than this command's own options follows.
+    static final class ImportAsName implements IParameterPreprocessor {
+        private static final String IMPORT = "import";
+
+        @Override
+        public boolean preprocess(Stack<String> stack, CommandSpec home, ArgSpec unused, Map<String, Object> info) {
+            if (stack.contains(IMPORT) && !isImport(stack.reversed(), home)) home.removeSubcommand(IMPORT);
+            return false;
+        }
+
+        private static boolean isImport(List<String> words, CommandSpec home) {
+            if (!words.getFirst().equals(IMPORT)) return false;
+            for (int index = 1; index < words.size(); index++) {
+                String word = words.get(index);
+                if (word.equals("--")) return index + 1 < words.size();
+                OptionSpec option = home.optionsMap().get(word.split("=", 2)[0]);
+                if (option == null || option.usageHelp()) return true;
+                if (option.arity().min() > 0 && !word.contains("=")) index++;
+            }
+            return false;
+        }
+    }
 
     @Override
     public Integer call() throws IOException, CommandException, InterruptedException {
