@@ -12,7 +12,7 @@ import { at, has, t } from "./words.js";
 /** The event types, grouped as in the filter. */
 const KINDS = {
   access: ["sign-in", "sign-out", "hand-over", "token-made", "token-revoked", "secret", "password-changed"],
-  users: ["user-added", "user-changed", "user-removed", "user-invited", "quota-grant", "home-move", "home-restore"],
+  users: ["user-added", "user-changed", "user-removed", "user-invited", "quota-grant", "home-import", "home-move", "home-restore"],
   sessions: ["session-asked", "session-started", "session-stop", "session-ended", "file-changed", "service-launch", "connection-end"],
   sharing: ["share-made", "share-joined", "share-ended", "join-asked", "join-answered", "log-read"],
   machines: ["node-drain", "node-invited", "node-join", "node-forget", "node-shut-out", "node-let-in", "node-metadata", "pool-change", "machine-wanted", "machine-end"],

@@ -71,6 +71,8 @@ public interface Audit {
         HOME_MOVE,
         /// A home directory was restored from its replica after its node failed.
         HOME_RESTORE,
+        /// An existing directory was copied into an empty home directory.
+        HOME_IMPORT,
         /// A user uploaded, created, renamed, restored or deleted a file or folder through *My files*.
         FILE_CHANGED,
         /// The root user of a node created a backup of the cluster.

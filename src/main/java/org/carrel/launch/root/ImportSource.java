@@ -65,7 +65,7 @@ public final class ImportSource {
                     + " check its permissions and those of the directories above it");
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 

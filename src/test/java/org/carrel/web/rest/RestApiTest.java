@@ -269,6 +269,19 @@ class RestApiTest {
     }
 
     @Test
+    void a_finished_import_of_a_home_is_audited() throws Exception {
+        for (String query : List.of("", "?imported=%2Fhome%2Fada")) {
+            TestRequest request = TestRequest.post(ApiProtocol.HOMES + "/ada/prepare" + query).as("root", "admin");
+            request = request.by(request.principal().orElseThrow(), AuthMethod.LOCAL);
+            assertThat(fixture.sendWithCsrf(request).status()).isEqualTo(204);
+        }
+        assertThat(fixture.audited).singleElement().satisfies(entry -> {
+            assertThat(entry.what()).isEqualTo(Audit.EventType.HOME_IMPORT);
+            assertThat(entry.more()).containsEntry("owner", "ada").containsEntry("source", "/home/ada");
+        });
+    }
+
+    @Test
     void only_administrators_can_manage_pools_and_their_changes_are_audited() throws Exception {
         fixture.pools.requestMachine("rstudio", new UserId("ada"));
         String pool = PoolResources.POOLS + "/rstudio";

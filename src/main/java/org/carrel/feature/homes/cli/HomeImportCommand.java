@@ -1,6 +1,8 @@
 package org.carrel.feature.homes.cli;
 
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -190,11 +192,12 @@ public final class HomeImportCommand extends ConsoleCommand {
         target.client().post(prepare, Map.of());
         Size size = target.homes().copy(source, user, this::printOmission);
         try {
-            // Carrel replicates only the homes that it knows to have changed.
-            target.client().post(prepare, Map.of());
+            // Carrel replicates only the homes that it knows to have changed. It also writes the audit entry.
+            String imported = URLEncoder.encode(source.directory().toString(), StandardCharsets.UTF_8);
+            target.client().post(prepare + "?imported=" + imported, Map.of());
         } catch (IOException failed) {
-            printlnError(Formatting.clean("Warning: the files of " + user + " may have no replica until the user's"
-                    + " first session: " + failed.getMessage()));
+            printlnError(Formatting.clean("Warning: the import for " + user + " may be missing from the audit log, and"
+                    + " the files may have no replica until the user's first session: " + failed.getMessage()));
         }
         return size;
     }

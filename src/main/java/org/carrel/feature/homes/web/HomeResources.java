@@ -118,6 +118,7 @@ public final class HomeResources {
                         .handledBy(this::move),
                 Route.post(HOME_PATH + "/prepare", "prepareHome", "Prepare a user's home directory for an import")
                         .requires(AccessRule.LOCAL_SOCKET)
+                        .parameter("imported", Route.Parameter.Type.TEXT, "the directory that has been copied, for the audit log")
                         .answersNoContent("the home directory exists on this node, and will be replicated")
                         .fails(404, "the user does not exist")
                         .fails(409, "the home directory is on another node, or cannot be used right now")
@@ -127,6 +128,9 @@ public final class HomeResources {
     private Answer prepare(ApiCall apiCall) throws InterruptedException {
         UserId user = apiCall.pathUser();
         if (!canSignIn.test(user)) throw NotFoundErrors.userNotFound(apiCall, user);
+        // The files are already in place, so the entry must not depend on the preparation.
+        apiCall.parameter("imported").ifPresent(source -> audit.note(
+                apiCall.auditEntry(EventType.HOME_IMPORT).with("owner", user).with("source", source)));
         try {
             preparation.prepare(user);
         } catch (IOException refused) {
