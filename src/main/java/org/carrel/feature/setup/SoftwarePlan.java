@@ -32,15 +32,25 @@ record SoftwarePlan(
         Path directory = server.settings().storage().appsDirectory();
         for (Software software : chosen) {
             Path app = directory.resolve(software.app);
-            if (software.findApp(apps).isEmpty() && !Files.exists(app, LinkOption.NOFOLLOW_LINKS))
+            if (isNew(software, directory))
                 steps.add(new Step("Add the app " + app, () -> software.addApp(directory, settingsOf(software))));
         }
         steps.addAll(startSteps);
         for (Software software : chosen) {
             String subject = software == Software.RSTUDIO ? "R in RStudio" : "the app " + software.app;
-            steps.add(new Step("Start " + subject + " as a test", () -> testApp(software, server)));
+            // Administrators repeat `--install rstudio` to test RStudio, and rely on the exit status.
+            boolean mustStart = software == Software.RSTUDIO || isNew(software, directory);
+            steps.add(new Step("Start " + subject + " as a test", () -> testApp(software, server, mustStart)));
         }
         return steps;
+    }
+
+    private boolean isNew(Software software, Path appsDirectory) {
+        return lacksApp(software) && !Files.exists(appsDirectory.resolve(software.app), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private boolean lacksApp(Software software) {
+        return software.findApp(apps).isEmpty();
     }
 
     /// Returns the steps that change only this machine's software.
@@ -82,7 +92,7 @@ record SoftwarePlan(
     private boolean installsR() {
         if (chosen.contains(Software.R)) return true;
         InstalledR r = new InstalledR(host);
-        boolean isNewApp = Software.RSTUDIO.findApp(apps).isEmpty();
+        boolean isNewApp = lacksApp(Software.RSTUDIO);
         return chosen.contains(Software.RSTUDIO) && (r.find().isEmpty() || (isNewApp && r.isFromDistribution()));
     }
 
@@ -90,23 +100,24 @@ record SoftwarePlan(
         return host.packages().tools().has("apt-get");
     }
 
-    /// Setup fails only for an R whose packages it has installed. Any other R may be incomplete on purpose.
+    /// Setup fails only for an R that it has installed for a new app. Any other R may be incomplete on purpose.
     private void checkR() throws IOException, InterruptedException {
         try {
             new SoftwareCheck(host).checkR();
         } catch (IOException failed) {
-            if (hasApt() && installsR() && new InstalledR(host).isFromDistribution()) throw failed;
+            boolean isForNewApp = chosen.stream().anyMatch(it -> it != Software.JUPYTER && lacksApp(it));
+            if (isForNewApp && hasApt() && installsR() && new InstalledR(host).isFromDistribution()) throw failed;
             host.output().accept("Warning: " + failed.getMessage());
         }
     }
 
-    /// Setup fails only for the workbench, because it cannot be sure which Python another Jupyter uses.
+    /// Setup fails only for a new app with the workbench. It cannot be sure which Python another Jupyter uses.
     private void checkKernels() throws IOException, InterruptedException {
         try {
             Path python = workbench().findPython().orElseThrow(() -> new IOException("Jupyter's Python was not found"));
             new SoftwareCheck(host).checkKernels(python);
         } catch (IOException failed) {
-            if (Workbench.ofMachine(host.root()).isInstalled()) throw failed;
+            if (lacksApp(Software.JUPYTER) && Workbench.ofMachine(host.root()).isInstalled()) throw failed;
             host.output().accept("Warning: " + failed.getMessage());
         }
     }
@@ -134,13 +145,20 @@ record SoftwarePlan(
     }
 
     /// Also tests an app that exists, because a failed run may have added it. RStudio is ready only with its R.
-    private void testApp(Software software, LocalServer server) throws IOException, InterruptedException {
+    private void testApp(Software software, LocalServer server, boolean mustStart) throws IOException, InterruptedException {
         boolean isRestricted = software.findApp(apps)
                 .filter(app -> app.attachment().isPresent() || !app.audience().isEverybody())
                 .isPresent();
-        if (isRestricted)
+        if (isRestricted) {
             host.output().accept("Skipped, because only certain users can start the app. Test it in the portal.");
-        else new TestSession(server.client(), software.app).run();
+            return;
+        }
+        try {
+            new TestSession(server.client(), software.app).run();
+        } catch (IOException failed) {
+            if (mustStart) throw failed;
+            host.output().accept("Warning: " + failed.getMessage());
+        }
     }
 
     private void installWithJupyter(List<String> packages) throws IOException, InterruptedException {

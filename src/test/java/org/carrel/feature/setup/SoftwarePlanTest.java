@@ -12,6 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.base.file.AdministratorFiles;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.config.Configuration;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsCheck;
+import org.carrel.domain.app.App;
+import org.carrel.main.Features;
 import org.carrel.server.host.SystemPackages;
 import org.carrel.server.workbench.InstallHost;
 import org.carrel.support.FakeApt;
@@ -57,6 +63,29 @@ class SoftwarePlanTest {
         writeScript("usr/bin/R", "echo 'rlang.so: undefined symbol: SET_FORMALS'; exit 1");
         assertThatIOException().isThrownBy(() -> install(List.of(Software.R))).withMessageContaining("checkBuilt");
         assertThat(root.resolve("var/lib")).isEmptyDirectory();
+    }
+
+    @Test
+    void failed_tests_only_warn_if_the_app_exists() throws Exception {
+        apt = new FakeApt(false, "apt-get");
+        writeScript("usr/bin/R", "echo no compiler; exit 1");
+        Path file = Files.writeString(root.resolve("carrel.yaml"), "{apps-directory: apps, state-directory: state}");
+        Configuration configuration = Features.ALL.configuration(Optional.of(file));
+        Path apps = Files.createDirectory(root.resolve("apps"));
+        Settings settings = ((Configuration.Loaded.Usable) configuration.load()).settings();
+        // No server listens in this state directory, so every test session fails.
+        var server = new LocalServer(settings, List.of(), Features.ALL, CommandEnvironment.ofThisProcess(List::of));
+        SetupPlan.Step firstStart = planR(List.of()).around(List.of(), server).getLast();
+        assertThatIOException().isThrownBy(() -> firstStart.action().run());
+
+        Software.R.addApp(apps, "");
+        for (SetupPlan.Step step : planR(SettingsCheck.apps(settings, configuration)).around(List.of(), server))
+            step.action().run();
+        assertThat(messages).filteredOn(line -> line.startsWith("Warning: ")).hasSize(2);
+    }
+
+    private SoftwarePlan planR(List<App> apps) {
+        return new SoftwarePlan(List.of(Software.R), Optional.empty(), Optional.empty(), apps, host());
     }
 
     @Test
