@@ -148,7 +148,7 @@ public final class UsersFeature implements Feature {
     }
 
     private static boolean takesSystemAccount(NodeContext node, UserId name) {
-        return node.users.systemAccounts.isTaken(name) || takesAttachedAccount(node, name);
+        return node.users.systemAccounts.allowsTakeover(name) || takesAttachedAccount(node, name);
     }
 
     /// An app that is attached to a running RStudio Server has its own `accounts` setting.

@@ -100,6 +100,13 @@ public record SessionAccounts(SystemAccountMapping rule, Uids uids, Path homes) 
         }
     }
 
+    /// The account belongs to the system, so no session can run as that account.
+    public static final class ReservedAccountException extends IOException {
+        public ReservedAccountException(String message) {
+            super(message);
+        }
+    }
+
     /// Looks up the system account that the settings assign to the user.
     Optional<Account> systemAccount(Owner user) throws IOException {
         return systemAccount(rule, user);
@@ -117,7 +124,7 @@ public record SessionAccounts(SystemAccountMapping rule, Uids uids, Path homes) 
             throw new IOException("sessions.accounts assigns the system account " + names.getFirst() + " to " + user
                     + ", but that account does not exist on this node; create the account, or change the setting");
         if (account.isPresent() && !account.get().isPersonal())
-            throw new IOException("the account " + account.get().name() + " has uid "
+            throw new ReservedAccountException("the account " + account.get().name() + " has uid "
                     + account.get().uid() + ", which is outside the range for regular users. The uid must be at least "
                     + SystemAccounts.MIN_UID
                     + " and not below UID_MIN in /etc/login.defs; assign a different account to " + user

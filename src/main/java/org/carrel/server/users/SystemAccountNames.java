@@ -53,6 +53,20 @@ public final class SystemAccountNames {
         return finds(rule, name, _ -> true) || (rule.usesAffix(name) && finds(SAME_NAME, name, _ -> true));
     }
 
+    /// Like [#isTaken], but `"*": "*"` does not count for a reserved account such as `mail`. Carrel starts no
+    /// session as such an account, so nobody can take it over.
+    public boolean allowsTakeover(UserId name) {
+        return rule.usesAffix(name) ? isTaken(name) : new SystemAccountNames(rule, this::findUnreserved).isTaken(name);
+    }
+
+    private Optional<String> findUnreserved(SystemAccountMapping mapping, UserId user) throws IOException {
+        try {
+            return lookup.find(mapping, user);
+        } catch (SessionAccounts.ReservedAccountException _) {
+            return Optional.empty();
+        }
+    }
+
     /// Like [#isTaken], but `"*": "*"` counts for every name. Sites with that rule add accounts at any time,
     /// and the accounts may exist only on other nodes.
     public boolean mayHaveAccount(UserId name) {

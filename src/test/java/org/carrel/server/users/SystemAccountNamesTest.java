@@ -16,6 +16,7 @@ import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.root.SessionAccounts;
 import org.junit.jupiter.api.Test;
 
 class SystemAccountNamesTest {
@@ -44,6 +45,17 @@ class SystemAccountNamesTest {
                 .filter(name -> with("jupyter-*").isTaken(new UserId(name)))
                 .toList();
         assertThat(taken).containsExactly("ada", "jupyter-ada", "listed");
+    }
+
+    @Test
+    void with_equal_names_a_class_link_refuses_only_accounts_that_a_session_could_use() {
+        assertThat(with("*").allowsTakeover(new UserId("ben"))).isTrue();
+        assertThat(with("*").allowsTakeover(new UserId("anna.b"))).isTrue();
+        assertThat(with("*").allowsTakeover(new UserId("cem"))).isFalse();
+        var reserved = new SystemAccountNames(new SystemAccountMapping(Map.of("*", "*")), (_, _) -> {
+            throw new SessionAccounts.ReservedAccountException("the account mail has uid 8");
+        });
+        assertThat(reserved.allowsTakeover(new UserId("mail"))).isFalse();
     }
 
     @Test
@@ -79,5 +91,6 @@ class SystemAccountNamesTest {
             throw new IOException("the name service is down");
         });
         assertThat(names.isTaken(new UserId("cem"))).isTrue();
+        assertThat(names.allowsTakeover(new UserId("cem"))).isTrue();
     }
 }
