@@ -140,6 +140,7 @@ public record DemoSettings(Settings settings, String password) {
                         List.of(),
                         Optional.empty(),
                         Optional.of("localhost"),
+                        Optional.empty(),
                         false,
                         Optional.empty(),
                         List.of(),
