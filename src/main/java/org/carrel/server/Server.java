@@ -354,7 +354,8 @@ public final class Server implements AutoCloseable {
 
     private ListenerCertificate openFileCertificate(Settings.Tls.PemFiles files) throws IOException {
         Settings.Http http = settings.http();
-        FileCertificate opened = closer.add(FileCertificate.open(files.certificate(), files.key(), http.certificateNames(), http.hosts(), node.time));
+        FileCertificate opened = closer.add(FileCertificate.open(
+                files.certificate(), files.key(), http.certificateNames(), http.hosts(), node.time));
         node.extensions.provide(AlertSource.class, opened);
         return opened;
     }

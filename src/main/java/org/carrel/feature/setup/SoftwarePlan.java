@@ -145,7 +145,8 @@ record SoftwarePlan(
     }
 
     /// Also tests an app that exists, because a failed run may have added it. RStudio is ready only with its R.
-    private void testApp(Software software, LocalServer server, boolean mustStart) throws IOException, InterruptedException {
+    private void testApp(Software software, LocalServer server, boolean mustStart)
+            throws IOException, InterruptedException {
         boolean isRestricted = software.findApp(apps)
                 .filter(app -> app.attachment().isPresent() || !app.audience().isEverybody())
                 .isPresent();

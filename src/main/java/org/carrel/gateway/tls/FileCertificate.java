@@ -52,7 +52,8 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
     private List<Optional<FileStamp>> loadedStamps;
     private List<Optional<FileStamp>> lastStamps;
 
-    private FileCertificate(Path chain, Path key, List<String> names, List<String> hosts, InstantSource time, Duration pollInterval)
+    private FileCertificate(
+            Path chain, Path key, List<String> names, List<String> hosts, InstantSource time, Duration pollInterval)
             throws UnusableException {
         this.chain = chain;
         this.key = key;
@@ -83,7 +84,8 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
         return open(chain, key, names, hosts, time, POLL_INTERVAL);
     }
 
-    static FileCertificate open(Path chain, Path key, List<String> names, List<String> hosts, InstantSource time, Duration pollInterval)
+    static FileCertificate open(
+            Path chain, Path key, List<String> names, List<String> hosts, InstantSource time, Duration pollInterval)
             throws UnusableException {
         FileCertificate certificate = new FileCertificate(chain, key, names, hosts, time, pollInterval);
         certificate.logFindings();

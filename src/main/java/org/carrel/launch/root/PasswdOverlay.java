@@ -35,8 +35,8 @@ final class PasswdOverlay {
     /// A script that mounts the session's passwd and group files and then runs the session's command. Mount errors
     /// are ignored, because a session without a user name is better than no session.
     ///
-    /// glibc asks nscd before it reads these files, and nscd knows only the machine's. The script therefore hides
-    /// the directory of nscd's socket. glibc then asks the name services itself.
+    /// glibc asks nscd before it reads these files, and nscd knows only the machine's. The script therefore
+    /// hides the directory of nscd's socket. glibc then asks the name services itself.
     private static final String MOUNT_SCRIPT = """
             {
               mount --bind "$1/.passwd" "$2/passwd" && mount --bind "$1/.group" "$2/group" &&

@@ -156,6 +156,7 @@ class FileCertificateTest {
     }
 
     private FileCertificate open() throws UnusableException {
-        return FileCertificate.open(files.certificate(), files.key(), List.of(), List.of(), InstantSource.system(), POLL_INTERVAL);
+        return FileCertificate.open(
+                files.certificate(), files.key(), List.of(), List.of(), InstantSource.system(), POLL_INTERVAL);
     }
 }

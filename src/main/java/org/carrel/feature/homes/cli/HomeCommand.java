@@ -74,8 +74,8 @@ public final class HomeCommand extends ApiCommand {
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
-    /// A user or a node can have the name `import`. That word selects the subcommand only if it comes first, and
-    /// if something other than this command's own options follows.
+    /// A user or a node can have the name `import`. That word selects the subcommand only if it comes first,
+    /// and if something other than this command's own options follows.
     static final class ImportAsName implements IParameterPreprocessor {
         private static final String IMPORT = "import";
 

@@ -118,7 +118,7 @@ public final class HomeResources {
                         .handledBy(this::move),
                 Route.post(HOME_PATH + "/prepare", "prepareHome", "Prepare a user's home directory for an import")
                         .requires(AccessRule.LOCAL_SOCKET)
-                        .parameter("imported", Route.Parameter.Type.TEXT, "the directory that has been copied, for the audit log")
+                        .parameter("imported", Route.Parameter.Type.TEXT, "the copied directory, for the audit log")
                         .answersNoContent("the home directory exists on this node, and will be replicated")
                         .fails(404, "the user does not exist")
                         .fails(409, "the home directory is on another node, or cannot be used right now")
