@@ -128,7 +128,8 @@ final class AppsDirectory {
     /// Returns the subdirectories that may be apps, but that this process cannot look into.
     List<Path> unreadable() {
         return children(new SettingsReport.Collector()).stream()
-                .filter(child -> !IGNORED_NAME.matcher(child.getFileName().toString()).matches())
+                .filter(child ->
+                        !IGNORED_NAME.matcher(child.getFileName().toString()).matches())
                 .filter(AppsDirectory::isUnreadable)
                 .toList();
     }

@@ -54,8 +54,7 @@ final class AttachmentReader {
                 .flatMap(rule -> rule.accounts().values().stream())
                 .anyMatch(SystemAccountMapping::hasAffix))
             section.error(
-                    AppKeys.ACCOUNTS,
-                    "cannot contain a pattern with a prefix or a suffix; list these users by name");
+                    AppKeys.ACCOUNTS, "cannot contain a pattern with a prefix or a suffix; list these users by name");
         if (server.isEmpty()
                 || key.isEmpty()
                 || accounts.filter(rule -> !rule.isEmpty()).isEmpty()) return Optional.empty();

@@ -129,7 +129,8 @@ class CommandsTest {
                 "home -- import",
                 "home restore import",
                 "home move import n1",
-                "home move ada import")) assertThat(run(line.split(" "))).as(line).isEqualTo(4);
+                "home move ada import"))
+            assertThat(run(line.split(" "))).as(line).isEqualTo(4);
         assertThat(errors()).contains("user not found: import");
         assertThat(run("home", "restore", "--of", "import")).isZero();
         assertThat(run("home", "import", "--yes", "ada")).isEqualTo(2);

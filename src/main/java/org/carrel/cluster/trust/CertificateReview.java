@@ -138,7 +138,8 @@ public record CertificateReview(ServerKey pair, List<String> names, Instant now)
     /// Only the direct issuer is required. A complete chain may end below a root that is unknown here.
     private boolean lacksIssuer() {
         X500Principal issuer = own().getIssuerX500Principal();
-        return pair.chain().stream().noneMatch(it -> it.getSubjectX500Principal().equals(issuer))
+        return pair.chain().stream()
+                        .noneMatch(it -> it.getSubjectX500Principal().equals(issuer))
                 && !isKnownRoot(issuer);
     }
 

@@ -246,10 +246,7 @@ record OriginHandoverPages(
                 .map(Session::id)
                 .min(Comparator.naturalOrder())
                 .map(replica -> new Target(
-                        new Origin.OfService(app.get()),
-                        replica,
-                        codes,
-                        origin + ENTER + "copy=" + replica + "&"));
+                        new Origin.OfService(app.get()), replica, codes, origin + ENTER + "copy=" + replica + "&"));
     }
 
     /// Handover step 3, on the session's host: exchanges the single-use code for a cookie.

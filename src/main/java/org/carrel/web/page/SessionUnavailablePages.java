@@ -39,7 +39,8 @@ record SessionUnavailablePages(
             throws InterruptedException {
         boolean isClosed = failure instanceof Verdict.Gone
                 || failure instanceof Verdict.Absent
-                || failure instanceof ProxyFailure.Unauthenticated && destination.origin().isOnPortalsHost();
+                || failure instanceof ProxyFailure.Unauthenticated
+                        && destination.origin().isOnPortalsHost();
         Optional<Answer> bookmark = isClosed
                 ? new BookmarkRedirect(links, lookup).of(request, destination.id(), Navigation.target(request.head()))
                 : Optional.empty();

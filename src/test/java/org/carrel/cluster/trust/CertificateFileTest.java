@@ -79,9 +79,7 @@ class CertificateFileTest {
                 .getEncoded("PKCS7");
         // Windows labels a bundle as a certificate.
         for (Path file : List.of(
-                write("der", bundle),
-                write("pem", pem("PKCS7", bundle)),
-                write("windows", pem("CERTIFICATE", bundle))))
+                write("der", bundle), write("pem", pem("PKCS7", bundle)), write("windows", pem("CERTIFICATE", bundle))))
             assertThat(ServerKey.read(file, files.key()).chain()).isEqualTo(chainWithRoot());
     }
 
@@ -112,8 +110,8 @@ class CertificateFileTest {
     void reads_an_ec_key_in_the_old_format_after_its_parameters() throws Exception {
         ServerKey pair = authority.issue(Instant.now(), 90, "r.lab.example");
         var curve = SECObjectIdentifiers.secp256r1;
-        byte[] sec1 = new org.bouncycastle.asn1.sec.ECPrivateKey(256, ((ECPrivateKey) pair.key()).getS(), curve)
-                .getEncoded();
+        byte[] sec1 =
+                new org.bouncycastle.asn1.sec.ECPrivateKey(256, ((ECPrivateKey) pair.key()).getS(), curve).getEncoded();
         Path key = write("old", pem("EC PARAMETERS", curve.getEncoded()) + pem("EC PRIVATE KEY", sec1));
         assertThat(ServerKey.read(write("chain", pair.chainPem()), key).chain()).isEqualTo(pair.chain());
     }

@@ -69,7 +69,8 @@ class CertificateReviewTest {
         ServerKey otherName = authority.issue(NOW, 90, "other.lab.example", WILDCARD);
         assertThat(review(expired).mayReplace(valid, List.of(HOST))).isFalse();
         assertThat(review(otherName).mayReplace(valid, List.of(HOST))).isFalse();
-        assertThat(review(authority.issue(NOW, 5, HOST)).mayReplace(valid, List.of(HOST))).isTrue();
+        assertThat(review(authority.issue(NOW, 5, HOST)).mayReplace(valid, List.of(HOST)))
+                .isTrue();
         assertThat(review(otherName).mayReplace(expired, List.of(HOST))).isTrue();
         assertThat(review(otherName).mayReplace(otherName, List.of(HOST))).isTrue();
     }
@@ -78,7 +79,8 @@ class CertificateReviewTest {
     void a_certificate_for_the_content_host_alone_does_not_replace_that_of_the_portal() throws Exception {
         String editors = "e.lab.example";
         var review = new CertificateReview(authority.issue(NOW, 90, editors), List.of(HOST, editors), NOW);
-        assertThat(review.mayReplace(authority.issue(NOW, 90, HOST), List.of(HOST))).isFalse();
+        assertThat(review.mayReplace(authority.issue(NOW, 90, HOST), List.of(HOST)))
+                .isFalse();
     }
 
     private static CertificateReview review(ServerKey pair) {

@@ -79,7 +79,8 @@ class SoftwarePlanTest {
         assertThatIOException().isThrownBy(() -> firstStart.action().run());
 
         Software.R.addApp(apps, "");
-        for (SetupPlan.Step step : planR(SettingsCheck.apps(settings, configuration)).around(List.of(), server))
+        for (SetupPlan.Step step :
+                planR(SettingsCheck.apps(settings, configuration)).around(List.of(), server))
             step.action().run();
         assertThat(messages).filteredOn(line -> line.startsWith("Warning: ")).hasSize(2);
     }

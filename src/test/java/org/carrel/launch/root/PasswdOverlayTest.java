@@ -126,8 +126,9 @@ class PasswdOverlayTest {
         Path etc = Files.createDirectory(temporary.resolve("etc"));
         replace(etc, "root:x:0:0::/root:/bin/sh\n");
         Path nscd = Files.createDirectories(temporary.resolve("var/run/nscd"));
-        for (Path step = nscd; !step.equals(temporary); step = step.resolve("..").normalize())
-            SessionDirectory.chmod(step, 0755);
+        for (Path step = nscd;
+                !step.equals(temporary);
+                step = step.resolve("..").normalize()) SessionDirectory.chmod(step, 0755);
         Path socket = Files.createFile(nscd.resolve("socket"));
         processControl(etc);
         Handle handle = run("ls " + nscd + "; echo listed");

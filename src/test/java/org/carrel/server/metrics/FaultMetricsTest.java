@@ -34,7 +34,10 @@ class FaultMetricsTest {
         Set<String> alerts = new TreeSet<>();
         for (Path file : JavaSources.below(JavaSources.MAIN)) {
             String source = Files.readString(file);
-            FAULT_METRIC.matcher(source).results().forEach(it -> metrics.add(it.group(1).replace('.', '_')));
+            FAULT_METRIC
+                    .matcher(source)
+                    .results()
+                    .forEach(it -> metrics.add(it.group(1).replace('.', '_')));
             ALERT.matcher(source).results().forEach(it -> alerts.add(it.group(1)));
         }
         assertThat(metrics).containsExactlyInAnyOrderElementsOf(ALERTS.keySet());

@@ -271,7 +271,8 @@ class RestApiTest {
     @Test
     void a_finished_import_of_a_home_is_audited() throws Exception {
         for (String query : List.of("", "?imported=%2Fhome%2Fada")) {
-            TestRequest request = TestRequest.post(ApiProtocol.HOMES + "/ada/prepare" + query).as("root", "admin");
+            TestRequest request =
+                    TestRequest.post(ApiProtocol.HOMES + "/ada/prepare" + query).as("root", "admin");
             request = request.by(request.principal().orElseThrow(), AuthMethod.LOCAL);
             assertThat(fixture.sendWithCsrf(request).status()).isEqualTo(204);
         }

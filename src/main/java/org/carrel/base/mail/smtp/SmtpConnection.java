@@ -66,7 +66,8 @@ final class SmtpConnection extends SMTPTransport {
             InetAddress server = InetAddress.getAllByName(session.getProperty("mail.smtp.host"))[0];
             route.connect(server, Integer.parseInt(session.getProperty("mail.smtp.port")));
             InetAddress own = route.getLocalAddress();
-            return (own instanceof Inet6Address ? "[IPv6:" : "[") + own.getHostAddress().replaceFirst("%.*", "") + "]";
+            return (own instanceof Inet6Address ? "[IPv6:" : "[")
+                    + own.getHostAddress().replaceFirst("%.*", "") + "]";
         } catch (IOException | UncheckedIOException _) {
             return name == null ? "localhost" : name;
         }

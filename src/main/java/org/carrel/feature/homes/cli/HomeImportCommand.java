@@ -161,7 +161,9 @@ public final class HomeImportCommand extends ConsoleCommand {
             ImportSource source = new ImportSource(directory);
             println(Formatting.clean(directory + " -> " + user));
             Size size = yes ? copy(target, source, user) : source.preview(this::printOmission);
-            println((yes ? "  copied: " : "  to copy: ") + size.files() + (size.files() == 1 ? " file, " : " files, ")
+            println((yes ? "  copied: " : "  to copy: ")
+                    + size.files()
+                    + (size.files() == 1 ? " file, " : " files, ")
                     + Formatting.bytes(size.bytes()));
             return Outcome.IMPORTED;
         } catch (IOException failed) {

@@ -129,8 +129,10 @@ public final class HomeResources {
         UserId user = apiCall.pathUser();
         if (!canSignIn.test(user)) throw NotFoundErrors.userNotFound(apiCall, user);
         // The files are already in place, so the entry must not depend on the preparation.
-        apiCall.parameter("imported").ifPresent(source -> audit.note(
-                apiCall.auditEntry(EventType.HOME_IMPORT).with("owner", user).with("source", source)));
+        apiCall.parameter("imported")
+                .ifPresent(source -> audit.note(apiCall.auditEntry(EventType.HOME_IMPORT)
+                        .with("owner", user)
+                        .with("source", source)));
         try {
             preparation.prepare(user);
         } catch (IOException refused) {

@@ -69,9 +69,7 @@ record RosterTable(List<Row> above, Row header, List<Row> body) {
                 && !header.text().contains("@")
                 && body.getFirst().hasAddress()
                 && body.getFirst().cells().size() == header.cells().size()
-                && body.stream()
-                        .map(Row::text)
-                        .allMatch(text -> text.indexOf('@') == text.lastIndexOf('@'));
+                && body.stream().map(Row::text).allMatch(text -> text.indexOf('@') == text.lastIndexOf('@'));
         return isTable ? Optional.of(new RosterTable(List.of(), header, body)) : Optional.empty();
     }
 
