@@ -1,9 +1,11 @@
 """Runs a line in each of Jupyter's kernels, and prints the result as one line (SoftwareCheck)."""
 
+import importlib.util
 import os
 import subprocess
 import sys
 
+from jupyter_client.blocking.client import BlockingKernelClient
 from jupyter_client.kernelspec import KernelSpecManager
 from jupyter_client.manager import KernelManager
 
@@ -11,13 +13,15 @@ TIMEOUT_SECONDS = 120
 # A kernel that somebody else has added must not stop the setup.
 REQUIRED = ("python3", "ir")
 LINES = {"python": "1 + 1", "r": "1 + 1", "julia": "1 + 1"}
+COURSE_PACKAGES = ("ipywidgets", "matplotlib", "nbgitpuller", "numpy", "pandas", "scipy")
 
 
 def run_line(name: str, line: str, socket: str) -> None:
     manager = KernelManager(kernel_name=name, transport="ipc", ip=os.path.abspath(socket))
     with open(socket + ".log", "wb") as log:
         manager.start_kernel(stdout=log, stderr=subprocess.STDOUT)
-    client = manager.client()
+    client = BlockingKernelClient()
+    client.load_connection_info(manager.get_connection_info())
     try:
         client.start_channels()
         client.wait_for_ready(timeout=TIMEOUT_SECONDS)
@@ -42,6 +46,9 @@ def main() -> int:
         except Exception as failure:
             results.insert(0, f"the kernel {name} does not work ({failure})")
             status |= name in REQUIRED
+    missing = " ".join(name for name in COURSE_PACKAGES if not importlib.util.find_spec(name))
+    if results and missing:
+        results.append(f"to add the packages that courses often use, run: {sys.executable} -m pip install {missing}")
     print("; ".join(results) or "Jupyter has no kernel")
     return status if results else 1
 

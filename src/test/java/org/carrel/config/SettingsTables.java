@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -136,7 +137,7 @@ final class SettingsTables {
     private String defaultsOf(String path) {
         Setting<?> setting = Objects.requireNonNull(declared.get(path));
         return Stream.of(Defaults.values())
-                .map(it -> "`" + setting.defaultIn(it) + "`")
+                .map(it -> "`" + String.valueOf(setting.defaultIn(it)).toLowerCase(Locale.ROOT) + "`")
                 .collect(Collectors.joining(" | "));
     }
 

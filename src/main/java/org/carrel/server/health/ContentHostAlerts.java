@@ -10,7 +10,7 @@ import org.carrel.cluster.view.Views;
 /// Reports that the configured content host cannot be used yet, because an older gateway would reject its name.
 public record ContentHostAlerts(Views views, String host) implements AlertSource {
     private static final AlertType SUSPENDED = AlertType.error(
-            "content-host.suspended",
+            "settings.content-host-suspended",
             "editors use path mode instead of the content host {host}, because a gateway runs an older version",
             "upgrade all gateways. To see their versions, run: carrel nodes");
 

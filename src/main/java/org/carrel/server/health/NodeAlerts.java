@@ -21,7 +21,7 @@ public record NodeAlerts(LiveAppCatalog catalog, UsersFile users, List<AlertSour
             "fix the settings file; `carrel check` shows which line is wrong. Until the"
                     + " file is fixed, Carrel keeps the previous list of apps");
     private static final AlertType UNREADABLE_APP = AlertType.warning(
-            "apps.unreadable",
+            "settings.app-unreadable",
             "Carrel cannot read the directory {directory}, so its app is missing",
             "run: chmod -R o+rX {directory}");
     private static final AlertType INVALID_USERS_FILE = AlertType.error(

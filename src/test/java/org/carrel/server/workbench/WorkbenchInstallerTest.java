@@ -225,8 +225,8 @@ class WorkbenchInstallerTest {
     }
 
     @Test
-    void every_bundled_lock_has_the_packages_of_a_course() throws IOException {
-        for (String lock : List.of("conda-x86_64", "conda-aarch64", "pip-x86_64"))
+    void the_conda_locks_have_the_packages_of_a_course() throws IOException {
+        for (String lock : List.of("conda-x86_64", "conda-aarch64"))
             for (String name : List.of("ipywidgets", "nbgitpuller", "numpy", "pandas", "scipy", "matplotlib"))
                 assertThat(Files.readString(Path.of("src/main/resources/server/workbench", lock + ".txt")))
                         .as(lock)

@@ -85,14 +85,14 @@ public final class HomeCommand extends ApiCommand {
             return false;
         }
 
-        private static boolean isImport(List<String> words, CommandSpec home) {
-            if (!words.getFirst().equals(IMPORT)) return false;
-            for (int index = 1; index < words.size(); index++) {
-                String word = words.get(index);
-                if (word.equals("--")) return index + 1 < words.size();
-                OptionSpec option = home.optionsMap().get(word.split("=", 2)[0]);
+        private static boolean isImport(List<String> typed, CommandSpec home) {
+            if (!typed.getFirst().equals(IMPORT)) return false;
+            for (int index = 1; index < typed.size(); index++) {
+                String argument = typed.get(index);
+                if (argument.equals("--")) return index + 1 < typed.size();
+                OptionSpec option = home.optionsMap().get(argument.split("=", 2)[0]);
                 if (option == null || option.usageHelp()) return true;
-                if (option.arity().min() > 0 && !word.contains("=")) index++;
+                if (option.arity().min() > 0 && !argument.contains("=")) index++;
             }
             return false;
         }
