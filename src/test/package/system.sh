@@ -30,7 +30,7 @@ boot() {
             mount --rbind "$1" "$1" && cd "$1" && ip link set lo up &&
             mount -t proc proc proc && mount --bind -o ro proc/sys proc/sys &&
             mount -t sysfs -o ro sysfs sys && mount -t cgroup2 none sys/fs/cgroup &&
-            mount -t tmpfs tmpfs run && mount -t tmpfs tmpfs dev && mkdir dev/shm dev/pts && mount -t devpts devpts dev/pts &&
+            mount -t tmpfs tmpfs run && mount -t tmpfs tmpfs dev && mkdir dev/shm dev/pts && mount -t devpts -o ptmxmode=666 devpts dev/pts &&
             for node in null zero full random urandom tty; do touch dev/$node && mount --bind /dev/$node dev/$node; done &&
             ln -s pts/ptmx dev/ptmx && ln -s /proc/self/fd dev/fd &&
             exec chroot . env -i container=test ${QEMU_CPU:+QEMU_CPU=$QEMU_CPU} \
