@@ -319,8 +319,10 @@ record OriginHandoverPages(
                 auth.handOver().lastUserCookie(request.parameters().getOrDefault("ticket", ""), head);
         if (cookie.isEmpty() || Csrf.checkOrigin(head).isPresent())
             return ProblemResponses.of(head, 403, "the request is invalid; open the editor again from the portal");
+        // The previous user may have signed in again while the page was waiting.
         return SignInPages.withHeaders(
-                noContent().with("Clear-Site-Data", "\"cache\", \"storage\""), List.of(cookie.get()));
+                noContent().with("Clear-Site-Data", "\"cache\", \"storage\""),
+                List.of(cookie.get(), AuthCookies.clear(head.scheme(), AuthCookies.SESSION)));
     }
 
     private Entry withOrigin(Entry entry, Origin origin, SessionId session) {

@@ -55,6 +55,17 @@ class ContentHostHandoverTest {
     }
 
     @Test
+    void a_user_who_returned_before_the_clearing_loses_the_cookie() {
+        browser.signIn("ben");
+        Answer.Whole waiting = visit(bens);
+        browser.signIn("ada");
+        assertThat(text(visit(adas))).isEqualTo(FORWARDED);
+
+        clear(waiting, "http://" + AUTHORITY);
+        assertThat(fetch(adas, "").status()).isEqualTo(401);
+    }
+
+    @Test
     void the_same_user_keeps_the_browsers_storage() {
         browser.cookies(HOST).remove("carrel_session");
         assertThat(text(visit(adas))).isEqualTo(FORWARDED);
