@@ -176,7 +176,10 @@ record SessionUnavailablePages(
         Optional<Session> own =
                 request.principal().flatMap(principal -> lookup.findOwnSession(destination.id(), principal));
         // The content host's cookie may still be that of a previous user, who did not sign out.
-        if (own.isEmpty() && destination.origin().equals(Origin.CONTENT_HOST) && Navigation.wantsPage(request.head()))
+        if (own.isEmpty()
+                && destination.origin().equals(Origin.CONTENT_HOST)
+                && request.authMethod() == Request.AuthMethod.COOKIE
+                && Navigation.wantsPage(request.head()))
             return handOver.start(request.head(), destination.origin(), destination.id());
         if (own.filter(lookup::isRefusedByAudience).isPresent())
             return error(

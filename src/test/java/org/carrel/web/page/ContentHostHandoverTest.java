@@ -7,6 +7,7 @@ import static org.carrel.web.page.PortalPagesFixture.text;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -14,6 +15,8 @@ import java.util.regex.Pattern;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.route.ContentHost;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.user.Scope;
+import org.carrel.domain.user.UserId;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +84,18 @@ class ContentHostHandoverTest {
     void another_users_editor_is_not_found() {
         assertThat(visit(bens).status()).isEqualTo(404);
         assertThat(fetch(bens, ".carrel/state").status()).isEqualTo(404);
+    }
+
+    @Test
+    void a_program_with_a_token_is_not_sent_to_sign_in_for_a_missing_editor() throws IOException {
+        String token = fixture.auth
+                .tokens()
+                .create(new UserId("ada"), Set.of(Scope.USE), Duration.ofDays(1))
+                .token();
+        TestRequest request = TestRequest.get("/s/" + bens.id() + "/api/status")
+                .at("http", AUTHORITY)
+                .with("Authorization", "Bearer " + token);
+        assertThat(fixture.send(request).status()).isEqualTo(404);
     }
 
     @Test
