@@ -90,7 +90,7 @@ final class AcmeSection extends SettingsSection<Optional<AcmeSettings>> {
                                 + (settings.directory().equals(LETS_ENCRYPT)
                                         ? "Let's Encrypt (https://letsencrypt.org/repository/)"
                                         : settings.directory().getHost()));
-            checkNames(tls, settings);
+            checkNames(tls, settings, core.http().contentHost());
             acme.rejectUnknownKeys();
             return settings;
         });
@@ -109,9 +109,9 @@ final class AcmeSection extends SettingsSection<Optional<AcmeSettings>> {
                 .toList();
     }
 
-    private static void checkNames(SectionReader tls, AcmeSettings settings) {
+    private static void checkNames(SectionReader tls, AcmeSettings settings, Optional<String> contentHost) {
         List<String> names = settings.names();
-        if (names.stream().allMatch(name -> name.startsWith("*.")))
+        if (names.stream().allMatch(name -> name.startsWith("*.") || contentHost.equals(Optional.of(name))))
             tls.error(ACME, "requires the portal's DNS name in `hosts`, such as r.lab.example");
         if (names.size() > MAX_NAMES) tls.error(ACME, "supports at most " + MAX_NAMES + " names; shorten `hosts`");
         // An authority may have validated the domains of an external account in advance.

@@ -27,12 +27,25 @@ class AcmeSettingsTest {
                 .containsExactly("r.lab.example", "*.content.example");
     }
 
+    @Test
+    void the_names_include_the_content_host_without_a_dns_hook() {
+        Settings settings = new SettingsFixture(directory).file("""
+                listen: [0.0.0.0:443, 0.0.0.0:80]
+                hosts: [r.lab.example]
+                sessions: {content-host: r-editors.lab.example}
+                tls: {acme: {accept-terms: true, directory: 'https://localhost/dir'}}
+                """).settings();
+        assertThat(settings.of(AcmeSettings.SECTION).orElseThrow().names())
+                .containsExactly("r.lab.example", "r-editors.lab.example");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             tls: {acme: }                                              | requires `accept-terms: true`
             tls: {acme: {accept-terms: false}}                         | requires `accept-terms: true`
             tls: {acme: true}                                          | must be a section
             tls: {acme: {}}                                            | DNS name in `hosts`
+            {tls: {acme: {}}, sessions: {content-host: e.lab.example}} | DNS name in `hosts`
             tls: {acme: {}, key: k}                                    | cannot be used with `tls.acme`
             tls: {acme: {}, other: k}                                  | unknown key
             tls: {acme: {directory: "http://localhost/dir"}}           | must be an HTTPS URL
