@@ -160,6 +160,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     private final Map<String, Principal> bearers = new LinkedHashMap<>();
     volatile List<Alert> alerts = List.of();
     volatile Metadata metadata = Metadata.NONE;
+    volatile Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.of("localhost"));
     /// Each user's session time in the current week.
     public final Map<String, Duration> usedThisWeek = new ConcurrentHashMap<>();
     private final HomeService homes = new StubHomeService();
@@ -195,7 +196,6 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         agent.offer(
                 FakeAgent.app("site", "Site", Audience.EVERYBODY).asService(new Service(List.of(), false)),
                 Optional.empty());
-        Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.of("localhost"));
         NodeMapper nodes = new NodeMapper(new NodeMapper.LocalProperties(
                 Optional.empty(),
                 () -> Set.of("agent", "gateway"),
