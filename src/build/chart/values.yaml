@@ -25,7 +25,8 @@ ingress:
     nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
     nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
     nginx.ingress.kubernetes.io/proxy-send-timeout: "3600"
-  # A certificate for `host` and `sessionDomain`. Leave this empty if a load balancer terminates TLS.
+  # A certificate for `host`, and for `sessionDomain` or the content host.
+  # Leave this empty if a load balancer terminates TLS.
   tlsSecret: ""
 
 # The portal's Service.

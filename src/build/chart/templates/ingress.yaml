@@ -1,5 +1,6 @@
 {{- if and .Values.ingress.enabled .Values.host }}
-{{- $hosts := without (list .Values.host .Values.sessionDomain) "none" }}
+{{- $contentHost := get (default (dict) (get .Values.settings "sessions")) "content-host" }}
+{{- $hosts := without (list .Values.host .Values.sessionDomain $contentHost) "none" | compact }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
