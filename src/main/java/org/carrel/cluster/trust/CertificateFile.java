@@ -70,9 +70,23 @@ final class CertificateFile {
         this.file = file;
         this.password = password;
         this.bytes = read(file);
-        // Without its zero bytes, a file that Windows saved as UTF-16 is ASCII.
-        String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
-        this.blocks = PEM_BLOCK.matcher(text).results().toList();
+        // Without its byte order mark and its zero bytes, a file that Windows saved as UTF-16 is ASCII.
+        String text = new String(bytes, StandardCharsets.ISO_8859_1).replaceAll("[^\\x01-\\x7f]", "");
+        this.blocks = PEM_BLOCK
+                .matcher(text)
+                .results()
+                .filter(block -> isKey(block) || startsLine(text, block.start()))
+                .toList();
+    }
+
+    /// A certificate that is commented out must not be served or trusted. A dash precedes a block if files
+    /// without a final line break were joined.
+    private static boolean startsLine(String text, int index) {
+        return index == 0 || "\r\n-".indexOf(text.charAt(index - 1)) >= 0;
+    }
+
+    private static boolean isKey(MatchResult block) {
+        return block.group(1).endsWith("PRIVATE KEY");
     }
 
     /// Returns at least one certificate, in the order of the file.
@@ -120,9 +134,7 @@ final class CertificateFile {
     }
 
     private List<MatchResult> keyBlocks() {
-        return blocks.stream()
-                .filter(block -> block.group(1).endsWith("PRIVATE KEY"))
-                .toList();
+        return blocks.stream().filter(CertificateFile::isKey).toList();
     }
 
     private byte[] keyOf(MatchResult block) throws UnusableException {

@@ -66,6 +66,20 @@ class CertificateFileTest {
     }
 
     @Test
+    void ignores_a_certificate_that_is_commented_out() throws Exception {
+        String retired = pem("CERTIFICATE", authority.root.getEncoded()).replaceAll("(?m)^", "# ");
+        String advice = "Paste each -----BEGIN CERTIFICATE----- block below.\n";
+        Path file = write("edited", retired + advice + Files.readString(files.certificate()));
+        assertThat(ServerKey.certificates(file)).isEqualTo(issued.chain());
+    }
+
+    @Test
+    void reads_files_that_were_joined_without_a_line_break() throws Exception {
+        Path file = write("joined", Files.readString(files.key()).strip() + Files.readString(files.certificate()));
+        assertThat(ServerKey.read(file, file).chain()).isEqualTo(issued.chain());
+    }
+
+    @Test
     void reads_a_certificate_and_a_key_in_der_format() throws Exception {
         X509Certificate own = issued.chain().getFirst();
         Path key = write("key", issued.key().getEncoded());
