@@ -103,7 +103,7 @@ final class CertificateFile {
             } else if (isDer()) found.addAll(parseCertificates(bytes));
             for (MatchResult block : blocks)
                 if (CERTIFICATE_LABEL.matcher(block.group(1)).matches()) found.addAll(parseCertificates(decode(block)));
-        } catch (GeneralSecurityException | IllegalArgumentException broken) {
+        } catch (GeneralSecurityException | RuntimeException broken) {
             throw new UnusableException(file, "does not contain a valid certificate: " + broken.getMessage());
         }
         if (found.isEmpty())
@@ -203,7 +203,7 @@ final class CertificateFile {
                     found.add(store.getKey(alias, password.toCharArray()).getEncoded());
         } catch (UnrecoverableKeyException undecryptable) {
             throw passwordFailure();
-        } catch (GeneralSecurityException broken) {
+        } catch (GeneralSecurityException | RuntimeException broken) {
             throw new UnusableException(file, "is not a usable PFX file: " + broken.getMessage());
         }
         return found;

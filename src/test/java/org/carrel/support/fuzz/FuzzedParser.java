@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.carrel.cluster.trust.CertificateFuzzTarget;
 import org.carrel.feature.backup.age.AgeFuzzTarget;
 import org.carrel.feature.backup.service.ArchiveFuzzTarget;
 import org.carrel.feature.fronts.service.QapFuzzTarget;
@@ -28,7 +29,8 @@ public enum FuzzedParser {
     STARTER(StarterFuzzTarget::new),
     AGE(AgeFuzzTarget::new),
     ARCHIVE(ArchiveFuzzTarget::new),
-    ROSTER(RosterFuzzTarget::new);
+    ROSTER(RosterFuzzTarget::new),
+    CERTIFICATE(CertificateFuzzTarget::new);
 
     /// Inputs have a few kilobytes, so a parser that exceeds this limit probably trusts a declared length.
     private static final long MAX_ALLOCATED_BYTES = 32 << 20;
