@@ -1,6 +1,7 @@
 package org.carrel.server;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.carrel.peer.transport.FrontTunnels;
 import org.carrel.server.health.ContentHostAlerts;
 import org.carrel.server.health.LoopAlerts;
 import org.carrel.server.health.SettingsMismatchAlerts;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.server.metrics.TrafficGauges;
 import org.carrel.server.users.GatewayUsers;
 import org.carrel.session.UsedTime;
@@ -354,8 +356,9 @@ public final class Server implements AutoCloseable {
 
     private ListenerCertificate openFileCertificate(Settings.Tls.PemFiles files) throws IOException {
         Settings.Http http = settings.http();
+        Path copy = StateDirectory.AGENT.in(settings).resolve("tls-in-use.pem");
         FileCertificate opened = closer.add(FileCertificate.open(
-                files.certificate(), files.key(), http.certificateNames(), http.hosts(), node.time));
+                files.certificate(), files.key(), copy, http.certificateNames(), http.hosts(), node.time));
         node.extensions.provide(AlertSource.class, opened);
         return opened;
     }

@@ -107,7 +107,7 @@ public record CertificateReview(ServerKey pair, List<String> names, Instant now)
         return own().getNotBefore().toInstant();
     }
 
-    private boolean isWithinDates() {
+    public boolean isWithinDates() {
         return !now.isBefore(startsAt()) && !now.isAfter(pair.expiresAt());
     }
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.base.Alert;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.cluster.trust.ServerKey.UnusableException;
@@ -135,6 +136,54 @@ class FileCertificateTest {
         }
     }
 
+    @Test
+    void a_restart_keeps_a_valid_certificate_until_the_files_are_acceptable() throws Exception {
+        ServerKey valid = replaceWith(-1, "r.lab.example");
+        openForHost().close();
+        replaceWith(-91, "r.lab.example");
+        assertRestartKeeps(valid, "expired at");
+        replaceWith(-1, "other.lab.example");
+        assertRestartKeeps(valid, "does not cover r.lab.example");
+        Files.writeString(files.key(), "gone wrong");
+        assertRestartKeeps(valid, "does not contain a private key");
+        ServerKey renewed = replaceWith(-1, "r.lab.example");
+        try (FileCertificate certificate = openForHost()) {
+            assertThat(certificate.pair().chain()).isEqualTo(renewed.chain());
+        }
+    }
+
+    @Test
+    void a_restart_keeps_the_certificate_of_the_last_reload() throws Exception {
+        replaceWith(-1, "r.lab.example");
+        ServerKey renewed;
+        try (FileCertificate _ = openForHost()) {
+            renewed = replaceWith(-1, "r.lab.example");
+            Await.until("the copy is renewed", () -> ServerKey.certificates(copyInUse())
+                    .equals(renewed.chain()));
+        }
+        replaceWith(-91, "r.lab.example");
+        assertRestartKeeps(renewed, "expired at");
+    }
+
+    @Test
+    void an_expired_copy_does_not_replace_unusable_files() throws Exception {
+        replaceWith(-91, "r.lab.example");
+        openForHost().close();
+        Files.writeString(files.key(), "gone wrong");
+        assertThatThrownBy(this::openForHost).isInstanceOf(UnusableException.class);
+    }
+
+    private void assertRestartKeeps(ServerKey pair, String reason) throws Exception {
+        try (FileCertificate certificate = openForHost()) {
+            assertThat(certificate.pair().chain()).isEqualTo(pair.chain());
+            awaitRefusal(certificate, reason);
+        }
+    }
+
+    private Path copyInUse() {
+        return directory.resolve("in-use.pem");
+    }
+
     /// The new certificate is valid for 90 days.
     private ServerKey replaceWith(int daysUntilStart, String name) throws Exception {
         ServerKey pair = new IssuingAuthority().issue(clock.instant().plus(daysUntilStart, ChronoUnit.DAYS), 90, name);
@@ -152,11 +201,18 @@ class FileCertificateTest {
 
     private FileCertificate openForHost() throws UnusableException {
         List<String> hosts = List.of("r.lab.example");
-        return FileCertificate.open(files.certificate(), files.key(), hosts, hosts, clock, POLL_INTERVAL);
+        return FileCertificate.open(
+                files.certificate(), files.key(), Optional.of(copyInUse()), hosts, hosts, clock, POLL_INTERVAL);
     }
 
     private FileCertificate open() throws UnusableException {
         return FileCertificate.open(
-                files.certificate(), files.key(), List.of(), List.of(), InstantSource.system(), POLL_INTERVAL);
+                files.certificate(),
+                files.key(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                InstantSource.system(),
+                POLL_INTERVAL);
     }
 }

@@ -34,6 +34,7 @@ public final class BackupScope {
                     "agent/folder-grants",
                     "agent/runs",
                     "agent/outbox",
+                    "agent/tls-in-use.pem",
                     "home/unflushed",
                     // These are half-written files.
                     "*/.*.new",
