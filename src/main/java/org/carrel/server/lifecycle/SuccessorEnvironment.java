@@ -3,6 +3,7 @@ package org.carrel.server.lifecycle;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.carrel.base.http.client.ProxyVariables;
 import org.carrel.cluster.view.MinimumVersion;
 
 /// Decides which environment variables the new process of a hot restart gets.
@@ -17,13 +18,18 @@ public final class SuccessorEnvironment {
     static Map<String, String> settingsIn(Map<String, String> environment) {
         Map<String, String> settings = new TreeMap<>(environment);
         settings.keySet().removeIf(name -> !SETTING.matcher(name).matches());
+        settings.putAll(ProxyVariables.of(environment).withoutPasswords().values());
         return settings;
     }
 
     /// Replaces the settings in the upgrade command's environment with those of the running process.
     public static void apply(Map<String, String> environment, Map<String, String> reported, String runningVersion) {
         environment.keySet().removeIf(name -> name.startsWith("CARREL_") && !isKept(name, runningVersion));
-        environment.putAll(reported);
+        // A reload of the service brings the current proxy variables, but sudo removes them.
+        Map<String, String> inherited = new TreeMap<>(reported);
+        if (!ProxyVariables.of(environment).values().isEmpty())
+            inherited.keySet().removeAll(ProxyVariables.of(reported).values().keySet());
+        environment.putAll(inherited);
     }
 
     private static boolean isKept(String name, String runningVersion) {

@@ -32,6 +32,18 @@ class SuccessorEnvironmentTest {
                 .containsOnlyKeys("CARREL_TITLE", "CARREL_JAVA_HOME", "PATH", "CARREL_SESSIONS_DOMAIN");
     }
 
+    @Test
+    void a_command_without_a_proxy_keeps_the_proxy_of_the_running_process() {
+        Map<String, String> reported =
+                SuccessorEnvironment.settingsIn(Map.of("https_proxy", "old", "http_proxy", "ada:secret@old"));
+        Map<String, String> sudo = new HashMap<>();
+        SuccessorEnvironment.apply(sudo, reported, "0.18.0");
+        assertThat(sudo).isEqualTo(Map.of("https_proxy", "old"));
+        Map<String, String> reload = new HashMap<>(Map.of("HTTPS_PROXY", "new"));
+        SuccessorEnvironment.apply(reload, reported, "0.18.0");
+        assertThat(reload).isEqualTo(Map.of("HTTPS_PROXY", "new"));
+    }
+
     private static Map<String, String> after(String runningVersion) {
         Map<String, String> environment = new HashMap<>(VARIABLES);
         SuccessorEnvironment.apply(environment, Map.of("CARREL_TITLE", "Lab"), runningVersion);
