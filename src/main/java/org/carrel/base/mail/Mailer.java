@@ -13,6 +13,9 @@ public interface Mailer {
     /// @throws IOException if sending fails; the message includes the server's response
     void send(Mail mail) throws IOException;
 
+    /// Connects to the server and authenticates, if this mailer has a server of its own. Sends no email.
+    default void tryConnection() throws IOException {}
+
     /// @throws IOException if Carrel was installed without the mail library
     static Mailer create(MailSettings server) throws IOException {
         try {

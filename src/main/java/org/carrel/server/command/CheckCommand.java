@@ -142,11 +142,13 @@ public final class CheckCommand implements Callable<Integer> {
         FileAccessProbe reader = PrivilegedStartup.reader();
         Optional<String> unlimited = ProcessLauncher.memoryLimitProblem();
         Optional<String> storageProblem = settings.isPresent() ? storageProblem(settings.get()) : Optional.empty();
+        HostCheck host = new HostCheck(Path.of("/"));
         return SettingsCheck.run(configuration, new SettingsCheck.MachineChecks() {
             @Override
             public Optional<String> startProblem(App app) {
                 if (app.runsOnEngine()) return kinds.findProblem(app);
                 return kinds.runTrial(app)
+                        .map(host::withPackageManager)
                         .or(() -> app.runsInContainer() ? dockerProblem : Optional.empty())
                         .or(() -> CheckCommand.accessProblem(app));
             }
@@ -234,7 +236,7 @@ public final class CheckCommand implements Callable<Integer> {
             @Override
             public List<String> trySessions(Settings loaded, List<App> apps, SettingsReport.Collector findings) {
                 SourcePosition where = SourcePosition.of(configuration.name());
-                new HostCheck(Path.of("/")).warnings(loaded, apps).forEach(it -> findings.warning(where, it));
+                host.warnings(loaded, apps).forEach(it -> findings.warning(where, it));
                 return new SessionTrials(loaded, kinds, where, findings).run(apps, Optional.ofNullable(start));
             }
 

@@ -8,11 +8,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.base.MachineMemory;
 import org.carrel.base.child.ChildProgram;
+import org.carrel.base.mail.MailSettings;
+import org.carrel.base.mail.Mailer;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.Settings;
+import org.carrel.config.Settings.ProxySharing;
+import org.carrel.domain.Defaults;
 import org.carrel.domain.app.App;
 import org.carrel.server.host.NativeLibraries;
 import org.carrel.session.kind.RStudioDriver;
@@ -23,24 +28,70 @@ import org.carrel.session.kind.RStudioDriver;
 record HostCheck(Path root) {
     private static final String RSTUDIO = "rstudio-server";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Pattern PROXY_VARIABLE = Pattern.compile("(?i)^\\s*(export\\s+)?https?_proxy=\\W*\\w");
 
     List<String> warnings(Settings settings, List<App> apps) {
         List<Optional<String>> found = new ArrayList<>();
         found.add(NativeLibraries.problem());
         found.add(labelProblem("carrel"));
+        if (settings.node().roles().contains(Role.GATEWAY))
+            found.add(settings.operations().mail().flatMap(HostCheck::mailProblem));
         if (settings.node().roles().contains(Role.AGENT)
                 && settings.node().engine().isEmpty()) {
             found.add(noexecProblem(settings.stateDirectory()));
             found.add(settings.storage().sharedHomes().flatMap(this::noexecProblem));
             if (settings.node().capacity().overcommits()) found.add(swapProblem());
+            found.add(proxyProblem(settings.sessions().httpProxy(), settings.defaults()));
             List<App> rstudio = apps.stream()
                     .filter(app -> app.kind().equals(RStudioDriver.ID) && !app.runsInContainer() && !app.runsOnEngine())
                     .toList();
-            if (!rstudio.isEmpty()) found.add(offlineProblem());
+            if (!rstudio.isEmpty()) found.addAll(List.of(offlineProblem(), compilerProblem()));
             if (rstudio.stream().anyMatch(app -> app.attachment().isPresent())) found.add(labelProblem(RSTUDIO));
             else if (!rstudio.isEmpty()) found.add(unmaskedProblem());
         }
         return found.stream().flatMap(Optional::stream).toList();
+    }
+
+    /// Adds a note to advice that cannot work on this machine.
+    String withPackageManager(String problem) {
+        if (!problem.contains("apt-get") || has("apt-get")) return problem;
+        return problem + ". This machine has no apt-get, so install the equivalent with its own package manager";
+    }
+
+    static Optional<String> mailProblem(MailSettings mail) {
+        try {
+            Mailer.create(mail).tryConnection();
+            return Optional.empty();
+        } catch (IOException failed) {
+            return Optional.of("could not use the mail server " + mail.server() + ": " + failed.getMessage()
+                    + "; check the settings in `mail`");
+        }
+    }
+
+    /// Reads the variables of the service, because sudo removes the proxy from those of this command.
+    Optional<String> proxyProblem(ProxySharing sharing, Defaults defaults) {
+        List<String> proxies = lines(root.resolve("etc/default/carrel")).stream()
+                .filter(PROXY_VARIABLE.asPredicate())
+                .toList();
+        // With newer defaults, `none` is the choice of the administrator.
+        if (sharing == ProxySharing.NONE && defaults.compareTo(Defaults.V0_18) < 0 && !proxies.isEmpty())
+            return Optional.of("sessions do not get the HTTP proxy in /etc/default/carrel, so users may be unable to"
+                    + " install packages; set sessions.http-proxy to anonymous");
+        if (sharing == ProxySharing.ANONYMOUS && proxies.stream().anyMatch(line -> line.contains("@")))
+            return Optional.of("sessions do not get the HTTP proxy in /etc/default/carrel, because its URL contains a"
+                    + " password; to let every user read the password, set sessions.http-proxy to all");
+        return Optional.empty();
+    }
+
+    Optional<String> compilerProblem() {
+        if (has("make") && has("gcc")) return Optional.empty();
+        return Optional.of("R cannot compile packages without make and gcc; run: "
+                + (has("dnf") ? "dnf install R-devel" : "apt-get install r-base-dev"));
+    }
+
+    private boolean has(String program) {
+        return Stream.of("usr/local/bin", "usr/bin", "bin")
+                .anyMatch(directory -> Files.exists(root.resolve(directory).resolve(program)));
     }
 
     /// Tests the label of the first program of a service (ADR 142).

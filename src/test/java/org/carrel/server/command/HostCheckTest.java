@@ -3,9 +3,16 @@ package org.carrel.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import org.carrel.base.mail.MailSettings;
+import org.carrel.config.Settings.ProxySharing;
+import org.carrel.domain.Defaults;
+import org.carrel.domain.user.MailAddress;
+import org.carrel.support.SmtpServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +65,52 @@ class HostCheckTest {
         assertThat(check.offlineProblem()).isEmpty();
         write("var/lib/rstudio-server/offline", "");
         assertThat(check.offlineProblem()).isPresent();
+    }
+
+    @Test
+    void a_proxy_that_sessions_lack_is_a_problem_unless_the_administrator_chose_that() throws IOException {
+        write("etc/default/carrel", "# https_proxy=http://proxy.lab.example\nhttp_proxy=\"\"\n");
+        assertThat(check.proxyProblem(ProxySharing.NONE, Defaults.V0_11)).isEmpty();
+        write("etc/default/carrel", "https_proxy=http://proxy.lab.example\n");
+        assertThat(check.proxyProblem(ProxySharing.NONE, Defaults.V0_11)).isPresent();
+        assertThat(check.proxyProblem(ProxySharing.NONE, Defaults.V0_18)).isEmpty();
+        assertThat(check.proxyProblem(ProxySharing.ANONYMOUS, Defaults.V0_18)).isEmpty();
+        write("etc/default/carrel", "HTTPS_PROXY=\"http://ada:secret@proxy.lab.example\"\n");
+        assertThat(check.proxyProblem(ProxySharing.ANONYMOUS, Defaults.V0_18).orElseThrow())
+                .doesNotContain("secret");
+        assertThat(check.proxyProblem(ProxySharing.ALL, Defaults.V0_18)).isEmpty();
+    }
+
+    @Test
+    void advice_fits_the_package_manager() throws IOException {
+        write("usr/bin/dnf", "");
+        assertThat(check.compilerProblem().orElseThrow()).contains("dnf install");
+        assertThat(check.withPackageManager("run apt-get")).contains("has no apt-get");
+        for (String program : List.of("apt-get", "make", "gcc")) write("usr/bin/" + program, "");
+        assertThat(check.compilerProblem()).isEmpty();
+        assertThat(check.withPackageManager("run apt-get")).isEqualTo("run apt-get");
+    }
+
+    @Test
+    void the_mail_server_is_tried_without_an_email() throws Exception {
+        try (SmtpServer server = new SmtpServer(Optional.empty())) {
+            assertThat(HostCheck.mailProblem(mailSettings(server, false))).isEmpty();
+            assertThat(server.commands()).isNotEmpty().noneMatch(it -> it.startsWith("MAIL"));
+            assertThat(HostCheck.mailProblem(mailSettings(server, true)).orElseThrow())
+                    .contains("STARTTLS");
+        }
+    }
+
+    private static MailSettings mailSettings(SmtpServer server, boolean requireTls) {
+        return new MailSettings(
+                URI.create("smtp://localhost:" + server.port()),
+                requireTls,
+                new MailAddress("carrel@lab.example"),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                30);
     }
 
     private Path write(String name, String text) throws IOException {

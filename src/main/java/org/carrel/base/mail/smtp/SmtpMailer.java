@@ -50,9 +50,7 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
             Session session = Session.getInstance(properties());
             MimeMessage message = message(mail, session);
             try (SmtpConnection connection = new SmtpConnection(session, Mailer.CONFIRMATION_TIMEOUT)) {
-                if (settings.user().isPresent())
-                    connection.connect(settings.user().get(), password());
-                else connection.connect();
+                connect(connection);
                 transmit(message, connection);
                 isAccepted = true;
             }
@@ -64,6 +62,25 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
         } finally {
             thread.setContextClassLoader(previous);
         }
+    }
+
+    @Override
+    public void tryConnection() throws IOException {
+        Thread thread = Thread.currentThread();
+        ClassLoader previous = thread.getContextClassLoader();
+        thread.setContextClassLoader(SmtpMailer.class.getClassLoader());
+        try (SmtpConnection connection = new SmtpConnection(Session.getInstance(properties()), TIMEOUT)) {
+            connect(connection);
+        } catch (MessagingException refused) {
+            throw new IOException(describe(refused), refused);
+        } finally {
+            thread.setContextClassLoader(previous);
+        }
+    }
+
+    private void connect(SmtpConnection connection) throws MessagingException, IOException {
+        if (settings.user().isPresent()) connection.connect(settings.user().get(), password());
+        else connection.connect();
     }
 
     private void transmit(MimeMessage message, SmtpConnection connection) throws MessagingException, IOException {
