@@ -82,7 +82,11 @@ public record SystemAccountMapping(Map<String, String> accounts) {
         int start = accountOfOthers().indexOf(WILDCARD);
         int end = account.length() - (accountOfOthers().length() - start - 1);
         String matched = start >= 0 && start < end ? account.substring(start, end) : account;
-        return Stream.concat(Stream.of(matched.toLowerCase(Locale.ROOT)), accounts.keySet().stream())
+        // A backup asks this for every home, so a quick test excludes most of the entries.
+        Stream<String> listed = accounts.entrySet().stream()
+                .filter(it -> it.getValue().endsWith(account) || it.getValue().contains(WILDCARD))
+                .map(Map.Entry::getKey);
+        return Stream.concat(Stream.of(matched.toLowerCase(Locale.ROOT)), listed)
                 .flatMap(name -> UserId.ofTyped(name).stream())
                 .filter(user -> assigns(user, account))
                 .findFirst();

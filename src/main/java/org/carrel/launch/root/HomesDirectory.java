@@ -300,8 +300,10 @@ public final class HomesDirectory implements StoredCopies {
     void setAside(Owner user, boolean isRedundant) throws IOException {
         labels.locked(user, () -> {
             HomeLabel account = labels.read(user.value()).accountOnly();
+            // If the user's system account has another name, `<homes>/<user>` may be somebody else's home.
+            Path home = GroupFolder.isOwner(user) ? folders.homeOf(user) : homePaths.of(user);
             if (!folders.isMounted(user))
-                moveAside(user, folders.homeOf(user), HomeLabel.NONE, isRedundant ? account : displaced(account));
+                moveAside(user, home, HomeLabel.NONE, isRedundant ? account : displaced(account));
             folders.forget(user);
             labels.write(user.value(), HomeLabel.NONE);
             return true;
@@ -331,9 +333,10 @@ public final class HomesDirectory implements StoredCopies {
             HomeLabel previous = labels.read(user.value());
             boolean wasNeverHome =
                     previous.account().isPresent() && previous.lineage().isEmpty();
+            Path home = homePaths.of(user);
             setAside(user, wasNeverHome);
             labels.write(user.value(), label.withoutTransfer());
-            Durable.rename(files, homes.resolve(user.value()));
+            Durable.rename(files, home);
             return true;
         });
     }

@@ -10,10 +10,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.carrel.base.file.Durable;
@@ -23,6 +25,8 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UserId;
 import org.carrel.launch.protocol.HomeRequest;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
 import org.carrel.launch.root.SystemAccounts.Account;
@@ -40,6 +44,7 @@ record LocalHomeFiles(
         boolean separateUids,
         Owners owners,
         HomePaths homePaths,
+        SystemAccountMapping accounts,
         Optional<UidLabels> uidLabels,
         ForeignHomes foreignHomes,
         UserFileDeleter removal)
@@ -215,15 +220,38 @@ record LocalHomeFiles(
 
     @Override
     public List<Owner> present() throws IOException {
-        List<Owner> present = new ArrayList<>(directory.folders().protectedOwners());
+        Set<Owner> present = new LinkedHashSet<>(directory.folders().protectedOwners());
         try (DirectoryStream<Path> all = Files.newDirectoryStream(homes)) {
             for (Path home : all) {
                 String name = home.getFileName().toString();
                 if (!name.startsWith(".") && Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS))
-                    ownerOf(name).ifPresent(present::add);
+                    ownerOfHome(home).ifPresent(present::add);
             }
         }
-        return present;
+        return List.copyOf(present);
+    }
+
+    /// The home of a system account has the account's name, such as `jupyter-ada` or `Anna.B`.
+    private Optional<Owner> ownerOfHome(Path home) throws IOException {
+        String name = home.getFileName().toString();
+        Optional<UserId> mapped = accounts.userOf(name).filter(it -> !name.equals(it.value()));
+        if (mapped.isPresent() && mayBeHomeOf(mapped.get(), home)) return Optional.of(mapped.get());
+        Optional<Owner> named = ownerOf(name);
+        if (named.filter(accounts::usesAffix).isEmpty()) return named;
+        // With `jupyter-*`, an account such as `ubuntu` belongs to no user, and no user can read its home.
+        int uid = (int) Files.getAttribute(home, "unix:uid");
+        boolean isOfOtherAccount = SystemAccounts.isInPersonalRange(uid)
+                && SystemAccounts.nameOf(uid).equals(Optional.of(name));
+        return isOfOtherAccount ? Optional.empty() : named;
+    }
+
+    private boolean mayBeHomeOf(UserId user, Path home) {
+        try {
+            return pathOf(user).equals(home);
+        } catch (IOException unknown) {
+            // A backup then reports the failure for this user, and still includes the other homes.
+            return true;
+        }
     }
 
     /// Returns the owner that a home directory is named after. If the name is not a valid owner name, returns

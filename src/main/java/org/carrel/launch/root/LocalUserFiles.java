@@ -22,6 +22,7 @@ import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.launch.GroupFolder;
@@ -105,6 +106,7 @@ public final class LocalUserFiles implements UserFiles {
                 uids.isPresent(),
                 this::owner,
                 this::homePath,
+                uids.isPresent() ? directories.accounts() : SystemAccountMapping.NONE,
                 uidLabels,
                 foreignHomes,
                 removal);

@@ -28,6 +28,7 @@ import org.carrel.launch.root.SessionDirectory.FileOwner;
 import org.carrel.support.HungDisk;
 import org.carrel.support.LoopDisk;
 import org.carrel.support.Needs;
+import org.carrel.support.RStudioServerDouble;
 import org.carrel.support.SmallDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -282,6 +283,30 @@ class HomesStorageTest {
             shell("chown 54321:" + ada + " state/homes/ada; chmod 770 state/homes/ada");
             files.awaitHome(request(ADA));
             assertThat(files.storageProblem()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_home_with_the_name_of_its_system_account_is_backed_up_and_restored_in_place() throws Exception {
+        List<String> accounts = List.of("carrel-t-hub-Ada", "carrel-t-outsider");
+        shell("mkdir -m 755 shared shared/ada; touch shared/ada/unrelated");
+        try {
+            for (String account : accounts) RStudioServerDouble.makeAccount(account, shared.homes());
+            Path notes = Files.writeString(shared.homes().resolve("carrel-t-hub-Ada/notes"), "saved");
+            shell("chown carrel-t-hub-Ada shared/carrel-t-hub-Ada/notes");
+            LocalUserFiles files = start(shared.withAccounts(new SystemAccountMapping(Map.of("*", "carrel-t-hub-*"))));
+            assertThat(files.present()).containsExactly(ADA);
+            ByteArrayOutputStream backup = new ByteArrayOutputStream();
+            assertThat(files.packInUse(ADA, backup)).isEmpty();
+
+            Files.delete(notes);
+            files.unpack(ADA, new ByteArrayInputStream(backup.toByteArray()));
+            assertThat(notes).hasContent("saved");
+            assertThat(shared.homes().resolve("ada/unrelated")).exists();
+            shell("rm -r shared/ada");
+            assertThat(files.present()).containsExactly(ADA);
+        } finally {
+            for (String account : accounts) RStudioServerDouble.removeAccount(account);
         }
     }
 
