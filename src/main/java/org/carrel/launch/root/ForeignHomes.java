@@ -23,7 +23,8 @@ final class ForeignHomes {
     private static final AlertType WRONG_OWNER = AlertType.error(
             "files.wrong-owner",
             "sessions cannot start, because these home directories do not belong to their users: {names}",
-            "move each directory out of {directory}, and run `sudo carrel home import USER DIRECTORY --yes`."
+            "if the files are the user's own, move the directory out of {directory}, and run"
+                    + " `sudo carrel home import USER DIRECTORY --yes`."
                     + " If the user's own system account owns the directory, assign that account in"
                     + " sessions.accounts instead");
 

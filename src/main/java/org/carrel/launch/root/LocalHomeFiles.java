@@ -153,7 +153,10 @@ record LocalHomeFiles(
     private void requireOwnedBy(Path home, HomeRequest request, FileOwner owner) throws IOException {
         Owner user = request.user();
         int present = (int) Files.getAttribute(home, "unix:uid");
-        if (present == owner.uid()) return;
+        if (present == owner.uid()) {
+            foreignHomes.forget(home);
+            return;
+        }
         Optional<OwnedDirectory> wrong = OwnedDirectory.read(home, user, Kind.HOME)
                 .filter(it -> it.isLocked() || Uids.isInCarrelRange(owner.uid()));
         if (wrong.isPresent())

@@ -310,6 +310,24 @@ class HomesStorageTest {
         }
     }
 
+    @Test
+    void the_alert_about_a_home_ends_when_the_user_gets_the_account_that_owns_it() throws Exception {
+        String account = "carrel-t-adopted";
+        RStudioServerDouble.makeAccount(account, root);
+        try {
+            shell("mkdir -m 755 shared; install -d -o " + account + " shared/ada; echo ada 70000 >shared/uids");
+            LocalUserFiles files = start(shared.withAccounts(new SystemAccountMapping(Map.of("ada", account))));
+            assertThatThrownBy(() -> files.awaitHome(request(ADA))).hasMessageContaining("system account");
+            assertThat(files.storageProblem()).isPresent();
+
+            shell(": >shared/uids; touch -d tomorrow shared/uids");
+            files.awaitHome(request(ADA));
+            assertThat(files.storageProblem()).isEmpty();
+        } finally {
+            RStudioServerDouble.removeAccount(account);
+        }
+    }
+
     /// Returns the uid that owns Ada's files and is now assigned to Ben.
     private int swapUids() throws Exception {
         LocalUserFiles files = start(shared);
