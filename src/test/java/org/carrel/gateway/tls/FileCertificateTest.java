@@ -158,8 +158,9 @@ class FileCertificateTest {
         ServerKey renewed;
         try (FileCertificate _ = openForHost()) {
             renewed = replaceWith(-1, "r.lab.example");
-            Await.until("the copy is renewed", () -> ServerKey.certificates(copyInUse())
-                    .equals(renewed.chain()));
+            Await.until(
+                    "the copy is renewed",
+                    () -> ServerKey.certificates(copyInUse()).equals(renewed.chain()));
         }
         replaceWith(-91, "r.lab.example");
         assertRestartKeeps(renewed, "expired at");
