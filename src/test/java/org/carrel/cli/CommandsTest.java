@@ -127,14 +127,15 @@ class CommandsTest {
                 "home import --url=" + server.url() + " --without-files",
                 "home --json import",
                 "home -- import",
-                "home restore import",
-                "home move import n1 --without-files")) {
+                "home restore import")) {
             out.reset();
             err.reset();
             assertThat(run(line.split(" "))).as(line).isNotEqualTo(2);
             assertThat(output() + errors()).as(line).containsPattern("of import|\"import\"|import has|import: ");
         }
-        assertThat(run("home", "move", "ada", "import", "--without-files")).isNotEqualTo(2);
+        assertThat(run("home", "move", "import", "n1", "--without-files")).isOne();
+        assertThat(errors()).as("the node's answer").contains("not today");
+        assertThat(run("home", "move", "ada", "import")).isEqualTo(4);
         assertThat(run("home", "restore", "--of", "import")).isZero();
         assertThat(run("home", "import", "--yes", "ada")).isEqualTo(2);
         assertThat(errors()).contains("carrel home import USER DIRECTORY");
