@@ -536,7 +536,7 @@ scenario_tutorial_hardened() { follow_tutorial bookworm hardened; }
 scenario_setup() { need_dist && need_packages pebble && script src/test/package/setup "$CACHE/debian"; }
 
 # Move a hub with 30 users by the commands of docs/guide/from-jupyterhub.md: in place, and by copying the homes.
-scenario_from_jupyterhub() { need_dist && script src/test/package/jupyterhub "$CACHE/debian" ${small:+keep}; }
+scenario_from_jupyterhub() { need_dist && need_packages age && script src/test/package/jupyterhub "$CACHE/debian" ${small:+keep}; }
 
 # Install the package on an emulated arm64 Debian 13, join an amd64 node, and restart under a Shiny session.
 scenario_arm64() {

@@ -7,15 +7,19 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.carrel.support.Chromium;
 import org.carrel.support.Firefox;
+import org.carrel.support.PemFiles;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Runs scripts in Jupyter's page, as a notebook's output does. The portal and the content host are sibling
-/// names, and two users take turns in one browser.
+/// Lets an administrator run a student's notebook over HTTPS. The portal and the content host are sibling names,
+/// and the two users take turns in one browser.
 @LongScenario("browsers")
 class ContentHostBrowsersTest {
     private static final int TIMEOUT_MS = 120_000;
@@ -25,6 +29,18 @@ class ContentHostBrowsersTest {
             sessions: {content-host: editors.lab.localhost}
             apps: {notebook: {kind: jupyter, command: [jupyter-notebook]}}
             """;
+    /// Tries to sign the reader out and to replace the portal's cookie, and then reads each URL.
+    private static final String CELL = """
+            %%%%javascript
+            document.cookie = '__Host-carrel_session=planted; Domain=lab.localhost; Path=/; Secure';
+            const read = url => fetch(url, {credentials: 'include'}).then(it => it.status, () => 'blocked');
+            fetch('%1$s/sign-out', {method: 'POST', mode: 'no-cors', credentials: 'include'}).catch(() => {})
+              .then(() => Promise.all(['%1$s/api/v1/me', '/api/v1/me', '%1$s%2$s', '%2$s'].map(read)))
+              .then(all => element.html('<b id=result>' + all.join(' ') + '</b>'));
+            """;
+
+    @TempDir
+    Path directory;
 
     @Test
     void firefox_keeps_a_notebook_from_the_portal_and_from_other_users() throws Exception {
@@ -33,15 +49,18 @@ class ContentHostBrowsersTest {
 
     @Test
     void chromium_keeps_a_notebook_from_the_portal_and_from_other_users() throws Exception {
-        takeTurns(Chromium::launch);
+        takeTurns(Chromium::launchTrusting);
     }
 
-    private static void takeTurns(Function<Playwright, Browser> launcher) throws Exception {
+    private void takeTurns(Function<Playwright, Browser> launcher) throws Exception {
         try (Playwright playwright = Chromium.playwright();
                 Browser browser = launcher.apply(playwright);
-                RunningCarrel carrel = RunningCarrel.up(SETTINGS)) {
-            String portal = "http://portal.lab.localhost:" + carrel.port;
-            BrowserContext profile = browser.newContext(new Browser.NewContextOptions().setLocale("en"));
+                RunningCarrel carrel = RunningCarrel.prepared(SETTINGS)) {
+            carrel.enableTls(PemFiles.make(directory, "portal"));
+            carrel.startAgain();
+            String portal = "https://portal.lab.localhost:" + carrel.port;
+            BrowserContext profile = browser.newContext(
+                    new Browser.NewContextOptions().setLocale("en").setIgnoreHTTPSErrors(true));
             profile.setDefaultTimeout(TIMEOUT_MS);
 
             Page first = profile.newPage();
@@ -55,10 +74,7 @@ class ContentHostBrowsersTest {
             openNotebook(first, portal, "admin");
             first.waitForURL(EDITOR);
             assertThat(first.evaluate("localStorage.getItem('left')")).isNull();
-            assertThat(status(first, portal + "/api/v1/me")).isEqualTo("blocked");
-            assertThat(status(first, "/api/v1/me")).isEqualTo("blocked");
-            assertThat(status(first, portal + bens)).isEqualTo("blocked");
-            assertThat(status(first, bens)).isEqualTo("404");
+            assertThat(runNotebook(first, CELL.formatted(portal, bens))).isEqualTo("blocked blocked blocked 404");
 
             // The administrator's tab stays open while the next user signs in.
             Page second = profile.newPage();
@@ -75,6 +91,20 @@ class ContentHostBrowsersTest {
     private static void openNotebook(Page page, String portal, String user) {
         page.navigate(portal + "/app/notebook");
         PortalSignInSteps.submit(page, user);
+    }
+
+    /// Saves a notebook with one cell in the page's editor, runs the cell, and returns its result.
+    private static String runNotebook(Page page, String cell) {
+        String editor = page.url().replaceFirst("/tree.*", "");
+        page.evaluate("""
+                ([url, source]) => fetch(url, {method: 'PUT', body: JSON.stringify({type: 'notebook', content: {
+                  nbformat: 4, nbformat_minor: 4, metadata: {kernelspec: {name: 'python3', display_name: 'Python'}},
+                  cells: [{cell_type: 'code', source, metadata: {}, outputs: [], execution_count: null}]}})}).then(() => 0)
+                """, List.of(editor + "/api/contents/homework.ipynb", cell));
+        page.navigate(editor + "/notebooks/homework.ipynb");
+        page.locator("#kernel_indicator_icon.kernel_idle_icon").waitFor();
+        page.evaluate("Jupyter.notebook.execute_all_cells()");
+        return page.locator("#result").textContent();
     }
 
     private static void signOut(Page page, String portal) {

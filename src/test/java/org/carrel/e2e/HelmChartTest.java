@@ -133,6 +133,15 @@ class HelmChartTest {
         assertThat(objects.get("Service portal/lab").at("/spec/type").asText()).isEqualTo("NodePort");
     }
 
+    @Test
+    void the_ingress_lists_the_content_host() throws Exception {
+        Map<String, JsonNode> objects = render("""
+            {host: a.example, sessionDomain: none, trustedProxies: [10.0.0.1],
+             settings: {sessions: {content-host: b.example}}}
+            """);
+        assertThat(objects.get("Ingress portal/lab").findValuesAsText("host")).contains("a.example", "b.example");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         sessions: {namespace: portal}                                    | could mount the cluster key

@@ -77,6 +77,12 @@ public final class Chromium {
                 "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE *localhost, EXCLUDE 127.*");
     }
 
+    /// Launches the full browser so that it trusts every certificate. A context that only ignores the errors
+    /// cannot register service workers.
+    public static Browser launchTrusting(Playwright playwright) {
+        return launch(playwright, PROGRAM, "--ignore-certificate-errors");
+    }
+
     private static Browser launch(Playwright playwright, Path program, String... extraFlags) {
         Browser browser = playwright
                 .chromium()
