@@ -6,7 +6,8 @@ worker.addEventListener("message", (/** @type {any} */ event) => event.waitUntil
 
 /** @param {{ source: { id: string }, ports: MessagePort[] }} event */
 async function sendCount({ source, ports }) {
-  /** @type {{ id: string }[]} */
+  /** @type {{ id: string, type: string }[]} */
   const all = await worker.clients.matchAll({ includeUncontrolled: true, type: "all" });
-  ports[0]?.postMessage(all.filter((client) => client.id !== source.id).length);
+  // Firefox also lists service workers, including this one. A user cannot close them, and the clearing ends them.
+  ports[0]?.postMessage(all.filter(({ id, type }) => id !== source.id && type !== "serviceworker").length);
 }

@@ -74,6 +74,8 @@ class ContentHostBrowsersTest {
             openNotebook(first, portal, "admin");
             first.waitForURL(EDITOR);
             assertThat(first.evaluate("localStorage.getItem('left')")).isNull();
+            assertThat(first.evaluate("navigator.serviceWorker.getRegistrations().then(all => all.length)"))
+                    .isEqualTo(0);
             assertThat(runNotebook(first, CELL.formatted(portal, bens))).isEqualTo("blocked blocked blocked 404");
 
             // The administrator's tab stays open while the next user signs in.
