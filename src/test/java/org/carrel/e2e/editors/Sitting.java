@@ -175,10 +175,11 @@ public final class Sitting implements AutoCloseable {
         }
     }
 
+    /// Each session has its own `/tmp`.
     private static Path createSharedDirectory() {
         try {
             Path directory = Files.createDirectory(
-                    Path.of("/tmp/ed" + ProcessHandle.current().pid()));
+                    Path.of("/var/tmp/ed" + ProcessHandle.current().pid()));
             directory.toFile().deleteOnExit();
             return Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         } catch (IOException failed) {
