@@ -4,6 +4,7 @@ import importlib.util
 import os
 import subprocess
 import sys
+from typing import cast
 
 from jupyter_client.blocking.client import BlockingKernelClient
 from jupyter_client.kernelspec import KernelSpecManager
@@ -20,8 +21,7 @@ def run_line(name: str, line: str, socket: str) -> None:
     manager = KernelManager(kernel_name=name, transport="ipc", ip=os.path.abspath(socket))
     with open(socket + ".log", "wb") as log:
         manager.start_kernel(stdout=log, stderr=subprocess.STDOUT)
-    client = BlockingKernelClient()
-    client.load_connection_info(manager.get_connection_info())
+    client = cast(BlockingKernelClient, manager.client())
     try:
         client.start_channels()
         client.wait_for_ready(timeout=TIMEOUT_SECONDS)
