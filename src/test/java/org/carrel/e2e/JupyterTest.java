@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +38,13 @@ class JupyterTest {
                         .orElseThrow();
                 JsonNode data = JSON.readTree(result).path("content").path("data");
                 assertThat(data.path("text/plain").asText()).isEqualTo("[1] 2");
+                channels.sendText(
+                        executeRequest("while (!file.exists('die')) Sys.sleep(0.1); tools::pskill(Sys.getpid(), 9)"));
+                Await.until("the kernel is busy", () -> isBusy(carrel, id));
             }
+            // A kernel that dies while no page is open must not keep its session forever.
+            carrel.raw("ada", id, "PUT", prefix + "/api/contents/die", "{\"type\":\"directory\"}");
+            Await.until("the dead kernel is no longer busy", () -> !isBusy(carrel, id));
             // Deleting a file must free its space.
             String file = prefix + "/api/contents/big.txt";
             Path home = carrel.state().resolve("demo/n1/homes/ada");
@@ -56,6 +63,10 @@ class JupyterTest {
                 }
             });
         }
+    }
+
+    private static boolean isBusy(RunningCarrel carrel, String id) throws Exception {
+        return carrel.raw("ada", id, "GET", "/s/" + id + "/api/kernels", "").contains("\"busy\"");
     }
 
     /// Source: Jupyter messaging protocol 5.3, "execute_request".

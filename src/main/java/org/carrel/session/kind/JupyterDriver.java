@@ -48,7 +48,8 @@ public final class JupyterDriver implements KindDriver {
     private static final String FUNCTIONS = String.join(
             "",
             new TreeMap<>(BundledFiles.read(
-                            "/session/kind/jupyter/", List.of("home.py", "startup.py", "settings.py", "terminal.py")))
+                            "/session/kind/jupyter/",
+                            List.of("home.py", "restarts.py", "startup.py", "settings.py", "terminal.py")))
                     .values());
     private static final String FIND_JUPYTER = "find-jupyter.sh";
     private static final Map<String, String> FIND_JUPYTER_FILES =
@@ -247,6 +248,7 @@ public final class JupyterDriver implements KindDriver {
                 enter_directory(root, app_directory)
                 c.KernelManager.transport = 'ipc'
                 shorten_kernel_sockets()
+                mark_restarted_kernels_idle()
                 if not may_use_language_servers():
                     c.LanguageServerManager.setdefault('autodetect', False)
                 warn_about_missing_bytecode()
