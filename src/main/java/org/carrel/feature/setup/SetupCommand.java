@@ -94,13 +94,15 @@ final class SetupCommand extends ConsoleCommand {
         else if (questions.namesOnlySoftware()
                 && current.filter(LocalServer::isSetUp).isPresent())
             addSoftware(prompter, current.orElseThrow(), swapSteps);
-        else setUp(prompter, current.map(LocalServer::previous).orElse(List.of()), swapSteps);
+        else setUp(prompter, current, swapSteps);
         return ExitCode.OK.code();
     }
 
-    private void setUp(Prompter prompter, List<Settings.Listen> previous, List<SetupPlan.Step> swapSteps)
+    private void setUp(Prompter prompter, Optional<LocalServer> current, List<SetupPlan.Step> swapSteps)
             throws IOException, InterruptedException, CommandException {
-        SetupAnswers answers = questions.ask(prompter);
+        SetupAnswers answers = questions.ask(
+                prompter, current.flatMap(it -> it.settings().http().contentHost()));
+        List<Settings.Listen> previous = current.map(LocalServer::previous).orElse(List.of());
         SetupPlan plan = SetupPlan.of(answers, configuration.get(), this::printProgress);
         LocalServer server = new LocalServer(plan.settings(), previous, features, environment());
         List<SetupPlan.Step> steps = new ArrayList<>(swapSteps);

@@ -13,6 +13,7 @@ import org.carrel.base.yaml.SettingsReport;
 import org.carrel.cluster.trust.CertificateReview;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.cluster.trust.ServerKey;
 import org.carrel.config.ClusterSettings;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
@@ -43,9 +44,11 @@ record SetupPlan(
             throw new IOException(loaded.report().pretty() + "The settings would be invalid, so nothing was changed.");
         List<String> warnings = new ArrayList<>(
                 report.findings().stream().map(SettingsReport.Finding::message).toList());
-        if (answers.https() instanceof SetupAnswers.OwnFiles files)
-            warnings.addAll(
-                    new CertificateReview(files.pair(), settings.http().certificateNames(), Instant.now()).warnings());
+        if (answers.https() instanceof SetupAnswers.OwnFiles files) {
+            var review = new CertificateReview(files.pair(), settings.http().certificateNames(), Instant.now());
+            requireReplaceable(review, edit.file(), answers.host().stream().toList());
+            warnings.addAll(review.warnings());
+        }
         Path key = settings.cluster().key();
         if (Files.exists(key)) {
             requireFirstServer(key);
@@ -56,6 +59,20 @@ record SetupPlan(
                 warnings.add("afterwards, run `systemctl reload carrel` on each of the other nodes");
         }
         return new SetupPlan(answers, edit, settings, warnings, progress);
+    }
+
+    /// The server would keep its certificate, and setup would have overwritten the only files that have it.
+    private static void requireReplaceable(CertificateReview review, Path settingsFile, List<String> hosts)
+            throws IOException {
+        ServerKey installed;
+        try {
+            installed = ServerKey.read(settingsFile.resolveSibling("tls.crt"), settingsFile.resolveSibling("tls.key"));
+        } catch (ServerKey.UnusableException none) {
+            return;
+        }
+        if (!review.mayReplace(installed, hosts))
+            throw new IOException("the installed certificate is valid, and the new one is not, so nothing was changed: "
+                    + String.join("; ", review.warnings()));
     }
 
     private static void requireFirstServer(Path key) throws IOException {

@@ -123,7 +123,8 @@ final class SetupQuestions {
             description = "IP address that the proxy connects from, for --https proxy.")
     Optional<String> proxy = Optional.empty();
 
-    SetupAnswers ask(Prompter prompter) throws CommandException {
+    /// @param currentContentHost the content host in the settings, which stays unless an answer replaces it
+    SetupAnswers ask(Prompter prompter, Optional<String> currentContentHost) throws CommandException {
         String mode = prompter.ask(
                 "--https",
                 https,
@@ -154,8 +155,9 @@ final class SetupQuestions {
                         "--content-host",
                         contentHost,
                         SetupMessages.CONTENT_HOST_QUESTION,
-                        "none",
+                        currentContentHost.orElse("none"),
                         SetupQuestions::hostOrNone);
+            else if (wildcard.isEmpty()) editors = currentContentHost;
         }
         Https encryption = switch (mode) {
             case "automatic" -> askAutomatic(prompter, wildcard.isPresent());

@@ -106,6 +106,24 @@ class SetupTest {
     }
 
     @Test
+    void a_certificate_for_other_names_does_not_replace_a_valid_one() throws Exception {
+        IssuingAuthority authority = new IssuingAuthority();
+        IssuingAuthority.writePem(authority.issue(Instant.now(), 90, "r.lab.example"), directory, "tls");
+        var other = IssuingAuthority.writePem(authority.issue(Instant.now(), 90, "mail.example"), directory, "other");
+        String flags = "--https files --session-domain none --certificate %s --key %s%s --host "
+                .formatted(other.certificate(), other.key(), REST);
+        assertThat(dryRun(1, flags + "r.lab.example")).contains("nothing was changed", "does not cover r.lab.example");
+        assertThat(dryRun(0, flags + "mail.example")).contains("Copy the certificate");
+    }
+
+    @Test
+    void a_second_setup_keeps_the_content_host_unless_an_answer_removes_it() throws Exception {
+        Files.writeString(file(), "hosts: [r.lab.example]\nsessions:\n  domain: none\n  content-host: e.lab.example\n");
+        assertThat(dryRun(0, PROXY + REST)).contains("A DNS record for e.lab.example");
+        assertThat(dryRun(0, PROXY + " --content-host none" + REST)).doesNotContain("A DNS record for e.lab.example");
+    }
+
+    @Test
     void a_content_host_needs_no_hook() {
         assertThat(dryRun(0, AUTOMATIC + " --accept-terms --content-host e.lab.example" + REST))
                 .contains("content-host", "A DNS record for e.lab.example")
