@@ -55,7 +55,7 @@ class ContentHostBrowsersTest {
     private void takeTurns(Function<Playwright, Browser> launcher) throws Exception {
         try (Playwright playwright = Chromium.playwright();
                 Browser browser = launcher.apply(playwright);
-                RunningCarrel carrel = RunningCarrel.prepared(SETTINGS)) {
+                RunningCarrel carrel = RunningCarrel.prepared(SETTINGS, "--end-sessions")) {
             carrel.enableTls(PemFiles.make(directory, "portal"));
             carrel.startAgain();
             String portal = "https://portal.lab.localhost:" + carrel.port;
