@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +32,8 @@ public final class HomeImport {
     /// The file in `.labels` that keeps two imports from using the same directory.
     private static final String LOCK = ".import-lock";
 
+    private static final String PARTIAL = ".importing.";
+
     private final Path homes;
     private final HomesStorage storage;
     private final HomeLabels labels;
@@ -51,6 +55,23 @@ public final class HomeImport {
         return HomesDirectory.content(accounts.home(user)) == Content.FILES;
     }
 
+    /// Returns the names of the users whose import was killed or is still running.
+    public static List<String> unfinished(Path homes) throws IOException {
+        List<String> users = new ArrayList<>();
+        try (DirectoryStream<Path> partial = Files.newDirectoryStream(homes, PARTIAL + "*")) {
+            for (Path directory : partial)
+                users.add(directory.getFileName().toString().substring(PARTIAL.length()));
+        }
+        return users.stream().sorted().toList();
+    }
+
+    /// Refuses a home that has files, but lacks those of an interrupted import. It would otherwise look imported.
+    public void requireNoLostImport(UserId user) throws IOException {
+        if (Files.exists(homes.resolve(PARTIAL + user)) && hasFiles(user))
+            throw new IOException("an earlier import was interrupted, and " + accounts.home(user) + " has received"
+                    + " other files since then; stop the user's sessions, move these files away, and import again");
+    }
+
     /// Copies the source into the user's home. The home gets all files at once, or stays as it is. The running
     /// Carrel should have created the home, because only Carrel knows the user's account.
     public Size copy(ImportSource source, UserId user, Consumer<Omission> omissions)
@@ -62,7 +83,7 @@ public final class HomeImport {
         accounts.uids().read();
         FileOwner owner = accounts.of(user).owner();
         HomeLabel label = labels.read(user.value());
-        Path files = homes.resolve(".importing." + user);
+        Path files = homes.resolve(PARTIAL + user);
         labels.mark(LOCK, true);
         Path lock = homes.resolve(HomeLabels.DIRECTORY).resolve(LOCK);
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE);

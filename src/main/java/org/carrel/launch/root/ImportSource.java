@@ -45,7 +45,8 @@ public final class ImportSource {
 
     /// @throws IOException if the directory cannot be imported
     public ImportSource(Path path) throws IOException {
-        if (Files.isSymbolicLink(path)) throw new IOException(path + " is a symbolic link, which is not followed");
+        if (Files.isSymbolicLink(path))
+            throw new IOException(path + " is a symbolic link, which is not followed; import its target instead");
         if (Files.notExists(path)) throw new IOException(path + " does not exist");
         // One call reads the type and the owner, so that a link cannot make the import use another uid.
         Map<String, Object> stat = Files.readAttributes(path, "unix:uid,dev,isDirectory", LinkOption.NOFOLLOW_LINKS);
@@ -62,7 +63,7 @@ public final class ImportSource {
                 .status();
         if (status != 0)
             throw new IOException("the owner of " + directory + " (uid " + uid + ") cannot open that directory;"
-                    + " check its permissions and those of the directories above it");
+                    + " check its permissions, or move it to a place that all users can enter, such as /srv");
     }
 
     public Path directory() {
@@ -105,7 +106,7 @@ public final class ImportSource {
                 files++;
                 bytes += Long.parseLong(fields[2]);
                 if ((Integer.parseInt(fields[1], 8) & SETUID_AND_SETGID) != 0)
-                    omissions.accept(new Omission(path, "only its setuid or setgid bit"));
+                    omissions.accept(new Omission(path, "only the setuid or setgid bit; the file is copied"));
             }
             find.awaitSuccess("could not list the files in " + directory);
         }

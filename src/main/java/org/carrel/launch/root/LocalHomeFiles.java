@@ -179,7 +179,8 @@ record LocalHomeFiles(
                     home,
                     present,
                     home + " is owned by uid " + present + ", so " + user + " cannot write to it. An administrator"
-                            + " can move the directory away, and then import it with: carrel home import");
+                            + " can move the directory to /srv, and then run: carrel home import " + user + " /srv/"
+                            + home.getFileName() + " --yes");
         foreignHomes.forget(home);
     }
 

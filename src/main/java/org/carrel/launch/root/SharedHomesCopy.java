@@ -24,7 +24,7 @@ import org.carrel.launch.GroupFolder;
 /// stopped. Nothing is deleted or overwritten, and an interrupted copy continues when it is run again.
 public final class SharedHomesCopy {
     /// Shared homes have no replicas or snapshots, so nothing would ever delete them there.
-    private static final List<String> EXCLUDED = List.of(".replica.", ".arriving.", "lost+found");
+    private static final List<String> EXCLUDED = List.of(".replica.", ".arriving.", ".importing.", "lost+found");
     private static final int MAX_OUTPUT_BYTES = 1000;
     /// Copying many terabytes takes days, and an administrator watches the command.
     private static final Duration TIMEOUT = Duration.ofDays(30);

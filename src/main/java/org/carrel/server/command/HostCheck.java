@@ -19,6 +19,8 @@ import org.carrel.config.Settings;
 import org.carrel.config.Settings.ProxySharing;
 import org.carrel.domain.Defaults;
 import org.carrel.domain.app.App;
+import org.carrel.launch.root.HomeImport;
+import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.host.NativeLibraries;
 import org.carrel.session.kind.RStudioDriver;
 
@@ -40,6 +42,7 @@ record HostCheck(Path root) {
                 && settings.node().engine().isEmpty()) {
             found.add(noexecProblem(settings.stateDirectory()));
             found.add(settings.storage().sharedHomes().flatMap(this::noexecProblem));
+            found.add(importProblem(PrivilegedStartup.directories(settings).homes()));
             if (settings.node().capacity().overcommits()) found.add(swapProblem());
             found.add(proxyProblem(settings.sessions().httpProxy(), settings.defaults()));
             List<App> rstudio = apps.stream()
@@ -81,6 +84,17 @@ record HostCheck(Path root) {
             return Optional.of("sessions do not get the HTTP proxy in /etc/default/carrel, because its URL contains a"
                     + " password; to let every user read the password, set sessions.http-proxy to all");
         return Optional.empty();
+    }
+
+    private static Optional<String> importProblem(Path homes) {
+        try {
+            return Optional.of(HomeImport.unfinished(homes))
+                    .filter(users -> !users.isEmpty())
+                    .map(users -> "the import of these home directories has not finished: " + String.join(", ", users)
+                            + "; repeat `carrel home import`, or delete " + homes + "/.importing.USER");
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     Optional<String> compilerProblem() {

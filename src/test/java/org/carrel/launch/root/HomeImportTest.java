@@ -95,6 +95,17 @@ class HomeImportTest {
     }
 
     @Test
+    void files_that_arrive_after_an_interrupted_import_do_not_pass_for_imported() throws Exception {
+        createHome();
+        Files.createDirectory(directories.homes().resolve(".importing.ada"));
+        HomeImport homes = new HomeImport(directories, uidFile());
+        homes.requireNoLostImport(ADA);
+        assertThat(HomeImport.unfinished(directories.homes())).containsExactly("ada");
+        Files.writeString(home.resolve(".bashrc"), "");
+        assertThatThrownBy(() -> homes.requireNoLostImport(ADA)).hasMessageContaining("interrupted");
+    }
+
+    @Test
     void an_import_that_fills_the_disk_leaves_nothing_behind() throws Exception {
         shell("head -c 6M /dev/urandom >old/big; " + GIVE_TO_OWNER);
         try (SmallDisk _ = new SmallDisk(directories.homes())) {

@@ -263,7 +263,8 @@ class HomesStorageTest {
     void a_home_that_was_copied_in_is_refused_and_reported_until_it_is_moved_away(int uid) throws Exception {
         LocalUserFiles files = start(local);
         shell("mkdir -m 755 state/homes/ada; touch state/homes/ada/notes; chown -R " + uid + " state/homes/ada");
-        assertThatThrownBy(() -> files.awaitHome(request(ADA))).hasMessageEndingWith("carrel home import");
+        assertThatThrownBy(() -> files.awaitHome(request(ADA)))
+                .hasMessageEndingWith("carrel home import ada /srv/ada --yes");
         assertThat(files.isIdle()).isFalse();
         assertThat(files.storageProblem().orElseThrow().what()).endsWith(": ada");
         assertThat(files.storageProblem().orElseThrow().next()).contains("carrel home import");

@@ -1,10 +1,12 @@
 package org.carrel.feature.homes.cli;
 
 import java.io.IOException;
+import java.net.SocketException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -127,7 +129,7 @@ public final class HomeImportCommand extends ConsoleCommand {
         }
         List<Optional<UserId>> users = directories.stream().map(this::userOf).toList();
         int imported = 0;
-        int failed = 0;
+        List<Path> failed = new ArrayList<>();
         for (Path directory : directories) {
             Optional<UserId> user = userOf(directory);
             // The directories `Ada` and `ada` can belong to different people.
@@ -135,12 +137,13 @@ public final class HomeImportCommand extends ConsoleCommand {
                     ? skip(directory, "another directory also matches the user " + user.get())
                     : importOne(target, directory, user);
             if (outcome == Outcome.IMPORTED) imported++;
-            if (outcome == Outcome.FAILED) failed++;
+            if (outcome == Outcome.FAILED) failed.add(directory);
         }
-        int skipped = directories.size() - imported - failed;
-        println((yes ? "Imported: " : "To import: ") + imported + ". Skipped: " + skipped + ". Failed: " + failed
+        int skipped = directories.size() - imported - failed.size();
+        for (Path directory : failed) println(Formatting.clean("Failed: " + directory));
+        println((yes ? "Imported: " : "To import: ") + imported + ". Skipped: " + skipped + ". Failed: " + failed.size()
                 + ".");
-        return failed == 0;
+        return failed.isEmpty();
     }
 
     private Optional<UserId> userOf(Path directory) {
@@ -152,7 +155,8 @@ public final class HomeImportCommand extends ConsoleCommand {
         return UserId.ofTyped(name.toLowerCase(Locale.ROOT));
     }
 
-    private Outcome importOne(Target target, Path directory, Optional<UserId> named) throws InterruptedException {
+    private Outcome importOne(Target target, Path directory, Optional<UserId> named)
+            throws IOException, InterruptedException {
         if (named.isEmpty()) return skip(directory, "the name matches no user");
         UserId user = named.get();
         try {
@@ -166,6 +170,11 @@ public final class HomeImportCommand extends ConsoleCommand {
                     + (size.files() == 1 ? " file, " : " files, ")
                     + Formatting.bytes(size.bytes()));
             return Outcome.IMPORTED;
+        } catch (SocketException disconnected) {
+            throw new IOException(
+                    "Carrel is not responding, so the import stopped at " + directory
+                            + ". When Carrel runs again, repeat the command; it skips the finished homes",
+                    disconnected);
         } catch (IOException failed) {
             printlnError(Formatting.clean("Could not import " + directory + ": " + WriteFault.describe(failed)));
             return Outcome.FAILED;
@@ -184,6 +193,7 @@ public final class HomeImportCommand extends ConsoleCommand {
         String node = home.node();
         if (node != null && !node.equals(target.node()))
             return Optional.of(user + " already has a home directory on " + node);
+        target.homes().requireNoLostImport(user);
         return target.homes().hasFiles(user)
                 ? Optional.of("the home directory of " + user + " already contains files")
                 : Optional.empty();
