@@ -133,7 +133,7 @@ class CommandsTest {
             assertThat(run(line.split(" "))).as(line).isNotEqualTo(2);
             assertThat(output() + errors()).as(line).containsPattern("of import|\"import\"|import has|import: ");
         }
-        assertThat(run("home", "move", "import", "n1", "--without-files")).isOne();
+        assertThat(run("home", "move", "import", "n1", "--without-files")).isEqualTo(5);
         assertThat(errors()).as("the node's answer").contains("not today");
         assertThat(run("home", "move", "ada", "import")).isEqualTo(4);
         assertThat(run("home", "restore", "--of", "import")).isZero();
