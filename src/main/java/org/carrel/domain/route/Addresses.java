@@ -102,7 +102,7 @@ public record Addresses(
     public Destination locate(String host, String authority, String path, String query) {
         Optional<SessionId> own = originOf(host);
         if (own.isPresent()) return onOwnOrigin(own.get(), path);
-        if (isContentHost(host)) return onContentHost(authority, path, query);
+        if (isContentHost(host)) return onContentHost(host, authority, path, query);
         if (path.startsWith(SCRIPT_PREFIX) && (hosts.contains(host) ? !hasOwnOrigins(host) : isScriptHost(host)))
             return new Destination.SharedScript(path.substring(SCRIPT_PREFIX.length()));
         if (!hosts.contains(host))
@@ -116,11 +116,11 @@ public record Addresses(
             return MachinePath.parse(path)
                     .map(machine -> ofMachine(machine, host, authority, path, query))
                     .orElseGet(Destination.Portal::new);
-        return ofSession(Origin.BELOW_PORTAL, authority, path, query);
+        return ofSession(Origin.BELOW_PORTAL, host, authority, path, query);
     }
 
-    private Destination onContentHost(String authority, String path, String query) {
-        if (path.startsWith(SESSION_PREFIX)) return ofSession(Origin.CONTENT_HOST, authority, path, query);
+    private Destination onContentHost(String host, String authority, String path, String query) {
+        if (path.startsWith(SESSION_PREFIX)) return ofSession(Origin.CONTENT_HOST, host, authority, path, query);
         if (path.startsWith(SCRIPT_PREFIX)) return new Destination.SharedScript(path.substring(SCRIPT_PREFIX.length()));
         return path.equals(EVENTS_PATH) ? CONTENT_HOST_EVENTS : toPortal(authority);
     }
@@ -129,7 +129,7 @@ public record Addresses(
         return new Destination.Redirect(302, "//" + contentHost.orElseThrow().portal() + portIn(authority) + "/");
     }
 
-    private Destination ofSession(Origin origin, String authority, String path, String query) {
+    private Destination ofSession(Origin origin, String host, String authority, String path, String query) {
         int end = path.indexOf('/', SESSION_PREFIX.length());
         String id = end < 0 ? path.substring(SESSION_PREFIX.length()) : path.substring(SESSION_PREFIX.length(), end);
         if (!SessionId.isWellFormed(id))
@@ -137,8 +137,7 @@ public record Addresses(
                     ? new Destination.Unroutable(404, "session not found")
                     : toPortal(authority);
         if (end < 0) return new Destination.Redirect(308, path + "/" + (query.isEmpty() ? "" : "?" + query));
-        if (hasOwnOrigins(hostIn(authority)))
-            return redirectToOrigin(new SessionId(id), authority, path.substring(end), query);
+        if (hasOwnOrigins(host)) return redirectToOrigin(new SessionId(id), authority, path.substring(end), query);
         return locateInSession(new SessionId(id), SESSION_PREFIX + id, origin, path);
     }
 
