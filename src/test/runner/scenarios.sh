@@ -297,7 +297,7 @@ scenario_browsers() { need_packages firefox-esr jupyter-notebook && junit Browse
 # Start JupyterLab from conda-forge with a kernel, and follow nbgitpuller links through the sign-in and a cold start.
 scenario_jupyterlab() {
     need_conda nbgitpuller nbgitpuller jupyterlab
-    junit GitPullLinksTest,RealWorkloadsTest#'jupyter_answers_*+a_terminal_of_jupyter_*' "jupyter=$CACHE/nbgitpuller/bin/jupyter-lab"
+    junit GitPullLinksTest,RealWorkloadsTest#'jupyter_answers_*+jupyter_refuses_*+a_terminal_*' "jupyter=$CACHE/nbgitpuller/bin/jupyter-lab"
 }
 
 # Install the pinned workbench with the conda client on the PATH, or else with pip, and use its kernels and its terminal.

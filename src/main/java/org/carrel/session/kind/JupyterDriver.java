@@ -49,7 +49,7 @@ public final class JupyterDriver implements KindDriver {
             "",
             new TreeMap<>(BundledFiles.read(
                             "/session/kind/jupyter/",
-                            List.of("home.py", "restarts.py", "startup.py", "settings.py", "terminal.py")))
+                            List.of("home.py", "large_files.py", "startup.py", "settings.py", "terminal.py")))
                     .values());
     private static final String FIND_JUPYTER = "find-jupyter.sh";
     private static final Map<String, String> FIND_JUPYTER_FILES =
@@ -264,7 +264,17 @@ public final class JupyterDriver implements KindDriver {
                                 pythonLiteral(app.id().value()),
                                 isDirectoryKept(app))
                 + framing(app)
+                + memory(app)
                 + "compress_settings(server.tornado_settings)\n";
+    }
+
+    /// Returns the settings for the memory limit. The gauge, jupyter-resource-usage, reads it from `MEM_LIMIT`.
+    private static String memory(App app) {
+        return """
+                refuse_large_files('notebook' if classic else 'jupyter_server', %s)
+                # Nothing can collect these metrics from the socket, and measuring them every second costs CPU time.
+                c.ResourceUseDisplay.enable_prometheus_metrics = False
+                """.formatted(app.limits().memoryBytes());
     }
 
     /// Returns a Python expression that says whether files in the app's directory outlive the session. The download

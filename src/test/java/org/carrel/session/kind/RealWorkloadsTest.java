@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -309,6 +310,35 @@ class RealWorkloadsTest {
         assertThat(status("/a.html")).isEqualTo(200);
         assertThat(status("/a.Rmd")).isEqualTo(404);
         assertThat(files.resolve("a.html")).doesNotExist();
+    }
+
+    @Test
+    @Needs(Needs.Thing.JUPYTER)
+    void jupyter_refuses_to_open_a_file_that_would_exhaust_its_memory() throws Exception {
+        Path home = Files.createDirectory(temporary.resolve("home"));
+        Files.writeString(home.resolve("small.csv"), "rainfall");
+        for (String name : List.of("big.csv", "big.ipynb"))
+            try (RandomAccessFile sparse =
+                    new RandomAccessFile(home.resolve(name).toFile(), "rw")) {
+                sparse.setLength(300_000_000);
+            }
+        startJupyter(Map.of("HOME", home.toString()));
+        for (String name : List.of("big.csv", "big.ipynb"))
+            assertThat(getFromJupyter("/api/contents/" + name)).contains("too large to open", "limit of 512 MiB");
+        assertThat(getFromJupyter("/api/contents/small.csv")).contains("rainfall");
+    }
+
+    private void startJupyter(Map<String, String> variables) throws Exception {
+        JupyterDriver driver = new JupyterDriver();
+        List<String> command =
+                Stream.ofNullable(System.getProperty("carrel.jupyter")).toList();
+        start(driver, KindContract.app(driver, Optional.empty(), command).with(variables));
+    }
+
+    private String getFromJupyter(String path) throws IOException {
+        String token = "Authorization: token " + KindContract.SECRET.value();
+        return SocketHttp.get(endpoint(), "/s/" + id + path, token, Duration.ofSeconds(20))
+                .body();
     }
 
     /// JupyterLab 2 is built on the classic notebook server.
