@@ -66,6 +66,15 @@ done
 echo $$ >"$CARREL_RSTUDIO_TMP/r.pid"
 exec 9<&-
 
+# RStudio does not recognize Carrel's control groups. Its gauge and its warning then use RLIMIT_RSS, which Linux does
+# not enforce (LinuxResources.cpp).
+carrel_limit=$(cat "$carrel_base/memory-limit-kib" 2>/dev/null)
+# shellcheck disable=SC3045 # dash, Bash and BusyBox all have these options.
+if [ "${carrel_limit:-0}" != 0 ] && ulimit -S -m "$carrel_limit" 2>/dev/null; then
+    # RStudio counts shared memory once for each forked R, so it must not stop the session. Old versions never do.
+    ! grep -qsF allow-over-limit-sessions "$CARREL_RSESSION" || set -- "$@" --allow-over-limit-sessions 1
+fi
+
 # R always runs the file in R_TESTS (base/R/Rprofile), so the site's and the user's profiles stay untouched.
 export R_TESTS="$carrel_base/hooks.R"
 # RStudio's Safe Mode skips the restore, and would then save an empty workspace over the user's objects.

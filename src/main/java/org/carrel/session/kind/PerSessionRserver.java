@@ -55,6 +55,7 @@ final class PerSessionRserver {
         files.put(WorkspaceScript.NAME, WorkspaceScript.TEXT);
         files.put("database.conf", "provider=sqlite\ndirectory=" + own + "/tmp/database\n");
         files.put("secure-cookie-key", site.secret().value());
+        files.put("memory-limit-kib", Long.toString(app.limits().memoryBytes() / 1024));
         List<String> argv = new ArrayList<>();
         if (usesCarrelsAccount) {
             argv.addAll(List.of("/bin/sh", own + "/" + START, account(), run, "", appState, state));

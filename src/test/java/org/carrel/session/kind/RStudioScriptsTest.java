@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the scripts around RStudio's R with a plain R, which saves and restores with the same calls as RStudio.
@@ -159,6 +160,13 @@ class RStudioScriptsTest {
         expected.setAll((ObjectNode) json.readTree(preferences));
         assertThat(json.readTree(Files.readString(temporary.resolve("defaults/rstudio/rstudio-prefs.json"))))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"524288, 524288", "0, unlimited"})
+    void r_gets_the_memory_limit_that_the_gauge_shows(String kibibytes, String expected) throws Exception {
+        Files.writeString(home.resolve("memory-limit-kib"), kibibytes);
+        assertThat(session("system('ulimit -m')")).isEqualTo(expected + "\n");
     }
 
     @Test
