@@ -152,6 +152,11 @@ public final class CoreKeys {
             .scope(SettingScope.LOCAL)
             .help("Whether sessions get [the machine's HTTP proxy](packages.md#use-an-http-proxy): `none`,"
                     + " `anonymous` (only a URL without a password) or `all`.");
+    static final Setting<Boolean> SESSIONS_EDITOR_SETTINGS = SESSIONS.declare("editor-settings", flag())
+            .byDefault(false)
+            .changedIn(Defaults.V0_18, true)
+            .scope(SettingScope.LOCAL)
+            .help("Whether Jupyter and VS Code load all of [their own settings files](apps.md#settings-of-editors).");
     static final Setting<UidRange> SESSIONS_EXTRA_UIDS = SESSIONS.declare(
                     "extra-uids", parsedBy(SettingsReader::uidRange))
             .scope(SettingScope.LOCAL)

@@ -182,6 +182,7 @@ public record Settings(
     /// @param hasDiskGuard whether sessions that use up the reserve of a disk are stopped
     /// @param hasPrivateTmp whether each session has its own `/tmp`
     /// @param extraUids the uids that Carrel assigns after its first range is used up
+    /// @param hasEditorSettings whether editors load all of their own settings files
     public record Sessions(
             SystemAccountMapping accounts,
             Optional<String> pamService,
@@ -190,6 +191,7 @@ public record Settings(
             boolean hasDiskGuard,
             boolean hasPrivateTmp,
             Optional<UidRange> extraUids,
+            boolean hasEditorSettings,
             ProxySharing httpProxy) {}
 
     /// Which of Carrel's own proxy variables sessions get.

@@ -116,6 +116,8 @@ public final class SettingsReader {
         boolean hasPrivateTmp =
                 sessions.find(CoreKeys.SESSIONS_PRIVATE_TMP).orElse(CoreKeys.SESSIONS_PRIVATE_TMP.defaultIn(defaults));
         Optional<UidRange> extraUids = sessions.find(CoreKeys.SESSIONS_EXTRA_UIDS);
+        boolean hasEditorSettings = sessions.find(CoreKeys.SESSIONS_EDITOR_SETTINGS)
+                .orElse(CoreKeys.SESSIONS_EDITOR_SETTINGS.defaultIn(defaults));
         Settings.ProxySharing httpProxy =
                 sessions.find(CoreKeys.SESSIONS_HTTP_PROXY).orElse(CoreKeys.SESSIONS_HTTP_PROXY.defaultIn(defaults));
         sessions.rejectUnknownKeys();
@@ -159,6 +161,7 @@ public final class SettingsReader {
                         hasDiskGuard,
                         hasPrivateTmp,
                         extraUids,
+                        hasEditorSettings,
                         httpProxy),
                 new Settings.Operations(
                         top.get(CoreKeys.DRAIN),

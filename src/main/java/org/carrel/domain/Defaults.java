@@ -14,7 +14,7 @@ public enum Defaults {
     /// Turns on `node.overcommit`, `notify.webhook-alerts` and `sessions.private-ports`.
     V0_11("0.11"),
     /// Turns on `sessions.disk-guard`, `sessions.http-proxy` and `sessions.private-tmp`.
-    /// This set is not released yet.
+    /// Also turns on `sessions.editor-settings`. This set is not released yet.
     V0_18("0.18");
 
     public static final Defaults LATEST = values()[values().length - 1];

@@ -1,4 +1,4 @@
-# Replaces the user's own configuration file, in which a password or a certificate would lock the gateway out.
+# Carrel's options. start-code-server.sh adds those of code-server's own file that cannot lock the gateway out.
 auth: none
 disable-telemetry: true
 disable-update-check: true

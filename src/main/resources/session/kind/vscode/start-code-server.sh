@@ -31,13 +31,37 @@ if [ -d "${target%/*}/../conda-meta" ]; then
     export CARREL_PATH="$PATH"
 fi
 
+# Prints code-server's own configuration file without Carrel's options, the listener and the credentials.
+print_other_options() {
+    awk -F: '
+        /^ *(#|$)|^---/ { next }
+        /^[^ -]/ { key = $1; gsub(/[^a-z-]/, "", key) }
+        NR == FNR { reserved[key] = 1; next }
+        key ~ /^(cert.*|.*password|bind-addr|host|port|.*socket.*|.*base-path|proxy-domain|trusted-origins)$/ { next }
+        !(key in reserved)
+    ' "$base/code-server.yaml" "$1"
+}
+
+config=$base/code-server.yaml
+own_config=${CODE_SERVER_CONFIG:-${XDG_CONFIG_HOME:-$HOME/.config}/code-server/config.yaml}
+if [ "${CARREL_EDITOR_SETTINGS:-}" = 1 ] && [ -f "$own_config" ] &&
+    options=$(print_other_options "$own_config") && [ -n "$options" ]; then
+    printf '%s\n' "$options" | cat "$config" - >"$runtime/config.yaml"
+    # code-server checks the file before it prints its version.
+    if "$program" "$@" --config "$runtime/config.yaml" --version >/dev/null; then
+        config=$runtime/config.yaml
+    else
+        echo "carrel: ignored the settings file $own_config, because code-server rejects it" >&2
+    fi
+fi
+
 # The conda package would otherwise install extensions in its own directory, where users cannot write.
-case $* in
+case "$* $(sed -n 's/^extensions-dir/--&/p' "$config")" in
 *--extensions-dir*) ;;
 *) set -- "$@" --extensions-dir "${XDG_DATA_HOME:-$HOME/.local/share}/code-server/extensions" ;;
 esac
 
 # With this variable, code-server would pass the folder to another editor and exit.
 unset VSCODE_IPC_HOOK_CLI
-exec "$program" "$@" --config "$base/code-server.yaml" \
+exec "$program" "$@" --config "$config" \
     --socket "$socket" --socket-mode 770 --session-socket "$sockets/session" "$HOME"

@@ -72,6 +72,12 @@ class InstallationDefaultsTest {
     }
 
     @Test
+    void only_new_installations_load_all_settings_files_of_editors() throws Exception {
+        assertThat(settings("").sessions().hasEditorSettings()).isTrue();
+        assertThat(settings("defaults: 0.11").sessions().hasEditorSettings()).isFalse();
+    }
+
+    @Test
     void the_settings_override_the_age_of_the_installation() throws Exception {
         assertThat(settings("defaults: 0.10").sessions().hasPrivatePorts()).isFalse();
         useStateDirectory();

@@ -156,6 +156,7 @@ class SettingsTest {
                                         true,
                                         true,
                                         Optional.empty(),
+                                        true,
                                         Settings.ProxySharing.ANONYMOUS),
                                 new Settings.Operations(
                                         Duration.ofSeconds(30), Duration.ofHours(1), LogFormat.PLAIN, Optional.empty()),
@@ -474,6 +475,7 @@ class SettingsTest {
                                         true,
                                         true,
                                         Optional.of(new UidRange(200_000, 200_009)),
+                                        true,
                                         Settings.ProxySharing.ANONYMOUS),
                                 new Settings.Operations(
                                         Duration.ofMinutes(1),

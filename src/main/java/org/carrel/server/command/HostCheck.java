@@ -22,6 +22,7 @@ import org.carrel.domain.app.App;
 import org.carrel.launch.root.HomeImport;
 import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.host.NativeLibraries;
+import org.carrel.session.kind.EditorSettings;
 import org.carrel.session.kind.RStudioDriver;
 
 /// Finds the properties of a machine that limit Carrel, for `carrel check`. All findings are warnings, because
@@ -45,6 +46,7 @@ record HostCheck(Path root) {
             found.add(importProblem(PrivilegedStartup.directories(settings).homes()));
             if (settings.node().capacity().overcommits()) found.add(swapProblem());
             found.add(proxyProblem(settings.sessions().httpProxy(), settings.defaults()));
+            if (!settings.sessions().hasEditorSettings()) found.add(ignoredSettingsProblem(apps));
             List<App> rstudio = apps.stream()
                     .filter(app -> app.kind().equals(RStudioDriver.ID) && !app.runsInContainer() && !app.runsOnEngine())
                     .toList();
@@ -86,15 +88,17 @@ record HostCheck(Path root) {
         return Optional.empty();
     }
 
-    private static Optional<String> importProblem(Path homes) {
-        try {
-            return Optional.of(HomeImport.unfinished(homes))
-                    .filter(users -> !users.isEmpty())
-                    .map(users -> "the import of these home directories has not finished: " + String.join(", ", users)
-                            + "; repeat `carrel home import`, or delete " + homes + "/.importing.USER");
-        } catch (IOException unreadable) {
-            return Optional.empty();
-        }
+    Optional<String> ignoredSettingsProblem(List<App> apps) {
+        List<String> files = apps.stream()
+                .filter(app -> !app.environment().containsKey(EditorSettings.VARIABLE))
+                .flatMap(app -> EditorSettings.sharedFiles(app).stream())
+                .map(Path::toString)
+                .distinct()
+                .filter(file -> Files.exists(root.resolve(file.substring(1))))
+                .toList();
+        if (files.isEmpty()) return Optional.empty();
+        return Optional.of("editors ignore settings in " + String.join(", ", files)
+                + "; to load these files and those of users, set sessions.editor-settings to true");
     }
 
     Optional<String> compilerProblem() {

@@ -49,7 +49,13 @@ public final class JupyterDriver implements KindDriver {
             "",
             new TreeMap<>(BundledFiles.read(
                             "/session/kind/jupyter/",
-                            List.of("home.py", "large_files.py", "startup.py", "settings.py", "terminal.py")))
+                            List.of(
+                                    "home.py",
+                                    "large_files.py",
+                                    "startup.py",
+                                    "settings.py",
+                                    "settings_files.py",
+                                    "terminal.py")))
                     .values());
     private static final String FIND_JUPYTER = "find-jupyter.sh";
     private static final Map<String, String> FIND_JUPYTER_FILES =
@@ -175,7 +181,7 @@ public final class JupyterDriver implements KindDriver {
 
     /// Returns the command that starts Jupyter. The app's `command` setting may give a program's path or only its
     /// name. A name is looked up in the default directories.
-    private List<String> command(App app) {
+    List<String> command(App app) {
         List<String> argv = new ArrayList<>(app.command().isEmpty() ? List.of(NOTEBOOK) : app.command());
         if (argv.getFirst().contains("/")) return argv;
         Path program = findProgram(app).orElse(Path.of("/usr/bin", argv.getFirst()));
@@ -265,7 +271,8 @@ public final class JupyterDriver implements KindDriver {
                                 isDirectoryKept(app))
                 + framing(app)
                 + memory(app)
-                + "compress_settings(server.tornado_settings)\n";
+                + "compress_settings(server.tornado_settings)\n"
+                + "use_settings_files(Application.instance(), c, 'NotebookApp' if classic else 'ServerApp')\n";
     }
 
     /// Returns the settings for the memory limit. The gauge, jupyter-resource-usage, reads it from `MEM_LIMIT`.

@@ -54,7 +54,7 @@ final class JupyterPackages {
 
     /// Returns the installation prefixes of the program and of its interpreter. A program in `/usr/local` may use
     /// packages from `/usr`.
-    private static List<Path> prefixes(Path program) {
+    static List<Path> prefixes(Path program) {
         List<Path> prefixes = new ArrayList<>();
         try (InputStream bytes = Files.newInputStream(program)) {
             prefixes.add(program.toRealPath().resolve("../..").normalize());

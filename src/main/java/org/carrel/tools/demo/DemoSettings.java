@@ -167,6 +167,7 @@ public record DemoSettings(Settings settings, String password) {
                         true,
                         true,
                         Optional.empty(),
+                        true,
                         Settings.ProxySharing.ANONYMOUS),
                 new Settings.Operations(
                         Duration.ofSeconds(5), Settings.DEFAULT_UPGRADE_DRAIN, LogFormat.PLAIN, Optional.empty()),

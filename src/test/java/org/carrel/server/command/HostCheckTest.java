@@ -7,11 +7,18 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.config.Settings.ProxySharing;
 import org.carrel.domain.Defaults;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.MailAddress;
+import org.carrel.session.kind.JupyterDriver;
 import org.carrel.support.SmtpServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +86,27 @@ class HostCheckTest {
         assertThat(check.proxyProblem(ProxySharing.ANONYMOUS, Defaults.V0_18).orElseThrow())
                 .doesNotContain("secret");
         assertThat(check.proxyProblem(ProxySharing.ALL, Defaults.V0_18)).isEmpty();
+    }
+
+    @Test
+    void the_settings_files_that_jupyter_ignores_are_named() throws IOException {
+        List<App> apps = List.of(new App(
+                new AppId("lab"),
+                JupyterDriver.ID,
+                "Lab",
+                "",
+                Optional.empty(),
+                List.of(),
+                Map.of("JUPYTER_CONFIG_PATH", "/srv/course"),
+                new Resources(500, 512 << 20),
+                Audience.EVERYBODY,
+                IdlePolicy.DEFAULT,
+                App.DEFAULT_START_TIMEOUT));
+        assertThat(check.ignoredSettingsProblem(apps)).isEmpty();
+        List<String> files =
+                List.of("etc/jupyter/jupyter_server_config.py", "srv/course/jupyter_notebook_config.json");
+        for (String file : files) write(file, "");
+        assertThat(check.ignoredSettingsProblem(apps).orElseThrow()).contains(files);
     }
 
     @Test

@@ -328,6 +328,35 @@ class RealWorkloadsTest {
         assertThat(getFromJupyter("/api/contents/small.csv")).contains("rainfall");
     }
 
+    @Test
+    @Needs(Needs.Thing.JUPYTER)
+    void jupyter_answers_with_its_own_settings_except_for_those_that_lock_the_gateway_out() throws Exception {
+        Path home = Files.createDirectory(temporary.resolve("home"));
+        Path own = Files.createDirectory(home.resolve(".jupyter"));
+        Path course = Files.createDirectory(temporary.resolve("course"));
+        Path broken = Files.createDirectory(temporary.resolve("broken"));
+        Files.writeString(home.resolve(".gitignore"), "rainfall");
+        String oldServer = """
+                for old in c.ServerApp, c.NotebookApp:
+                    old.update(port=9999, base_url='/old/', token='old', certfile='/missing', password_required=True)
+                """;
+        for (String name : List.of("jupyter_config.py", "jupyter_lab_config.py"))
+            Files.writeString(own.resolve(name), oldServer);
+        for (String name : List.of("jupyter_server_config.py", "jupyter_notebook_config.py")) {
+            Files.writeString(own.resolve(name), oldServer + "c.ContentsManager.allow_hidden = True");
+            Files.writeString(course.resolve(name), "c.MappingKernelManager.default_kernel_name = 'course'");
+            Files.writeString(
+                    broken.resolve(name),
+                    "c.ServerApp.kernel_spec_manager_class = c.NotebookApp.kernel_spec_manager_class = 'no.Such'");
+        }
+        startJupyter(Map.of(
+                "HOME", home.toString(), "JUPYTER_CONFIG_PATH", course + ":" + broken, EditorSettings.VARIABLE, "1"));
+        assertThat(getFromJupyter("/api/contents/.gitignore")).contains("rainfall");
+        assertThat(getFromJupyter("/api/kernelspecs")).contains("\"default\": \"course\"");
+        assertThat(status("/s/" + id + "/api/kernels")).as("without the token").isEqualTo(403);
+        assertThat(Files.readString(launcher.log(id))).contains("Ignored the settings file " + broken);
+    }
+
     private void startJupyter(Map<String, String> variables) throws Exception {
         JupyterDriver driver = new JupyterDriver();
         List<String> command =
