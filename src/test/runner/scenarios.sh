@@ -279,7 +279,7 @@ scenario_demo() {
 
 # Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
 scenario_editors() {
-    with_editors junit SecretsPageTest,EditorContractTest || return
+    with_editors junit SecretsPageTest,EditorContractTest,SettingsContractTest || return
     # A content host needs a server without a wildcard domain.
     case $parameters in *' -Dcarrel.origin='*) ;; *) with_editors junit EditorContractTest origin=content ;; esac
 }
