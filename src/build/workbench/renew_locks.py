@@ -17,7 +17,7 @@ from pathlib import Path
 COMMON_PACKAGES = ["jupyterlab", "ipykernel", "ipywidgets", "nbgitpuller", "numpy", "pandas", "scipy"]
 PACKAGES = [*COMMON_PACKAGES, "matplotlib"]
 # On conda-forge, the package matplotlib also installs Qt.
-CONDA_PACKAGES = ["python=3.13", "pip", *COMMON_PACKAGES, "matplotlib-base"]
+CONDA_PACKAGES = ["python=3.13", "pip", *COMMON_PACKAGES, "matplotlib-base", "jupyter-resource-usage"]
 PYTHONS = ["3.11", "3.12", "3.13", "3.14"]
 CONDA_PLATFORMS = {"x86_64": "linux-64", "aarch64": "linux-aarch64"}
 # RHEL 8 has the oldest C library that the wheels must fit.
