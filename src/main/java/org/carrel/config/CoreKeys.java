@@ -135,6 +135,11 @@ public final class CoreKeys {
             .scope(SettingScope.LOCAL)
             .help("Whether sessions are kept from connecting to [the ports of other users'"
                     + " sessions](security.md#private-ports).");
+    static final Setting<Boolean> SESSIONS_PREVIEWS = SESSIONS.declare("previews", flag())
+            .byDefault(false)
+            .changedIn(Defaults.V0_18, true)
+            .scope(SettingScope.LOCAL)
+            .help("Whether users can [preview the web apps](previews.md) that they start in an editor.");
     static final Setting<Boolean> SESSIONS_DISK_GUARD = SESSIONS.declare("disk-guard", flag())
             .byDefault(false)
             .changedIn(Defaults.V0_18, true)

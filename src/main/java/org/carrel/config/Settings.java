@@ -179,6 +179,7 @@ public record Settings(
     /// @param accounts the mapping from users to the system accounts under which their sessions run
     /// @param sessionLogs the settings for the logs of ended sessions
     /// @param hasPrivatePorts whether sessions are kept from connecting to the ports of other users' sessions
+    /// @param hasPreviews whether editors serve the ports of their users, where those ports are private
     /// @param hasDiskGuard whether sessions that use up the reserve of a disk are stopped
     /// @param hasPrivateTmp whether each session has its own `/tmp`
     /// @param extraUids the uids that Carrel assigns after its first range is used up
@@ -188,6 +189,7 @@ public record Settings(
             Optional<String> pamService,
             SessionLogSettings sessionLogs,
             boolean hasPrivatePorts,
+            boolean hasPreviews,
             boolean hasDiskGuard,
             boolean hasPrivateTmp,
             Optional<UidRange> extraUids,

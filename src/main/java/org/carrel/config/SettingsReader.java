@@ -111,6 +111,8 @@ public final class SettingsReader {
                     "requires the setting `sessions.accounts`, which maps users to system accounts");
         boolean hasPrivatePorts = sessions.find(CoreKeys.SESSIONS_PRIVATE_PORTS)
                 .orElse(CoreKeys.SESSIONS_PRIVATE_PORTS.defaultIn(defaults));
+        boolean hasPreviews =
+                sessions.find(CoreKeys.SESSIONS_PREVIEWS).orElse(CoreKeys.SESSIONS_PREVIEWS.defaultIn(defaults));
         boolean hasDiskGuard =
                 sessions.find(CoreKeys.SESSIONS_DISK_GUARD).orElse(CoreKeys.SESSIONS_DISK_GUARD.defaultIn(defaults));
         boolean hasPrivateTmp =
@@ -158,6 +160,7 @@ public final class SettingsReader {
                         pamService,
                         sessionLogs,
                         hasPrivatePorts,
+                        hasPreviews,
                         hasDiskGuard,
                         hasPrivateTmp,
                         extraUids,

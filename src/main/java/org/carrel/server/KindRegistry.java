@@ -39,12 +39,14 @@ public final class KindRegistry {
 
     private final AppKinds traits;
     private final FrameworkLauncher frameworks;
+    private final boolean isolatesUsers;
     private final RStudioCookieKeys keys = new RStudioCookieKeys();
 
     /// @param isolatesUsers whether each user's sessions run under a separate uid, which is the case if Carrel was
     ///     started as root
     KindRegistry(FrameworkLauncher frameworks, boolean isolatesUsers) {
         this.frameworks = frameworks;
+        this.isolatesUsers = isolatesUsers;
         for (KindDriver kind : List.of(
                 new ShinyDriver(isolatesUsers),
                 new JupyterDriver(),
@@ -53,6 +55,10 @@ public final class KindRegistry {
                 new VsCodeDriver(),
                 new WebDriver(frameworks, isolatesUsers))) kinds.put(kind.id(), kind);
         traits = new AppKinds(kinds.values().stream().collect(Collectors.toMap(KindDriver::id, KindDriver::traits)));
+    }
+
+    boolean isolatesUsers() {
+        return isolatesUsers;
     }
 
     /// Reads the root-owned files that the drivers need. This method must be called before root privileges are

@@ -46,8 +46,9 @@ public final class SessionServices {
         InstantSource time = node.time;
         Closer closer = node.closer;
         SettingsMapping settingsMapping = new SettingsMapping(node.settings);
-        SessionExtras extras = SessionProxy.of(node.settings.sessions().httpProxy(), System.getenv())
+        SessionExtras withProxy = SessionProxy.of(node.settings.sessions().httpProxy(), System.getenv())
                 .addTo(node.extensions.find(SessionExtras.class).orElse(SessionExtras.NONE));
+        SessionExtras extras = new EditorVariables(node.settings.sessions(), node.apps.kinds).addTo(withProxy);
         // The lookup needs the cluster, which opens after the agent.
         Authors authors =
                 user -> node.extensions.find(Authors.class).orElse(Authors.NONE).of(user);

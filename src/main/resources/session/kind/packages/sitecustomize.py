@@ -173,6 +173,48 @@ def speed_up_jupyter_server():  # type: () -> None
     gc.set_threshold(50000)
 
 
+def run_dash_below_preview_path(module):  # type: (Any) -> None
+    """Dash's pages need their public path. No variable can supply it, because the path contains the port."""
+    import functools
+
+    run = getattr(module.Dash, "run", None)
+    if run is None:
+        return
+
+    @functools.wraps(run)
+    def run_for_preview(app, *args, **named):  # type: (Any, Any, Any) -> Any
+        template = os.environ.get("CARREL_PREVIEW_PATH")
+        if template and app.config.get("requests_pathname_prefix") == vars(app).get("_carrel_path", "/"):
+            port = named.get("port") or (args[1] if len(args) > 1 else None) or os.environ.get("PORT", "8050")
+            app._carrel_path = template.replace("{port}", str(port))
+            # Dash locks this setting after its constructor, and bypasses the lock in the same way (_jupyter.py).
+            dict.__setitem__(app.config, "requests_pathname_prefix", app._carrel_path)
+            if hasattr(module, "jupyter_dash"):
+                named.setdefault("jupyter_server_url", "")  # A notebook's frame then uses the editor's host.
+        return run(app, *args, **named)
+
+    module.Dash.run = run_for_preview
+
+
+class PreviewDash:
+    def find_spec(self, name, path, target=None):  # type: (str, Any, Any) -> Any
+        if name != "dash.dash":
+            return None
+        from importlib.machinery import PathFinder, SourceFileLoader
+
+        class Loader(SourceFileLoader):
+            def exec_module(self, module):  # type: (Any) -> None
+                SourceFileLoader.exec_module(self, module)
+                if hasattr(module, "Dash"):
+                    run_dash_below_preview_path(module)
+
+        spec = PathFinder.find_spec(name, path)
+        if spec is None or not isinstance(spec.loader, SourceFileLoader):
+            return None
+        spec.loader = Loader(name, spec.loader.path)
+        return spec
+
+
 def import_hidden_module():  # type: () -> None
     """Python imports only the first sitecustomize, but the machine or the app may have one too."""
     sys.path.remove(os.path.dirname(__file__))
@@ -190,4 +232,6 @@ if sys.version_info[0] >= 3:
     order_packages()
 if sys.version_info >= (3, 7) and os.environ.get("CARREL_JUPYTER_SERVER"):
     speed_up_jupyter_server()
+if sys.version_info >= (3, 7) and os.environ.get("CARREL_PREVIEW_PATH"):
+    sys.meta_path.insert(0, PreviewDash())
 import_hidden_module()

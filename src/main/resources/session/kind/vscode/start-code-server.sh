@@ -61,6 +61,13 @@ case "$* $(sed -n 's/^extensions-dir/--&/p' "$config")" in
 *) set -- "$@" --extensions-dir "${XDG_DATA_HOME:-$HOME/.local/share}/code-server/extensions" ;;
 esac
 
+# The port proxy would serve the pages of any local server on this session's origin. It stays off unless own-ports.cjs
+# has restricted it, or the app has decided otherwise.
+if [ -z "${CS_DISABLE_PROXY+set}" ]; then
+    export CS_DISABLE_PROXY=true
+    [ -z "${CARREL_PREVIEW_PATH:-}" ] || export NODE_OPTIONS="--require \"$base/own-ports.cjs\" ${NODE_OPTIONS:-}"
+fi
+
 # With this variable, code-server would pass the folder to another editor and exit.
 unset VSCODE_IPC_HOOK_CLI
 exec "$program" "$@" --config "$config" \

@@ -69,8 +69,8 @@ class VsCodeTest {
             assertThat(page.evaluate(
                             "port => fetch(`proxy/${port}/robots.txt`).then(response => response.status)",
                             URI.create(carrel.portal()).getPort()))
-                    .as("the port proxy is disabled")
-                    .isEqualTo(403);
+                    .as("the port proxy is off, or refuses a port of another account")
+                    .isIn(403, 500);
         }
     }
 

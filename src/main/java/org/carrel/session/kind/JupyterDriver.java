@@ -52,6 +52,7 @@ public final class JupyterDriver implements KindDriver {
                             List.of(
                                     "home.py",
                                     "large_files.py",
+                                    "previews.py",
                                     "startup.py",
                                     "settings.py",
                                     "settings_files.py",
@@ -118,6 +119,11 @@ public final class JupyterDriver implements KindDriver {
                 KindTrait.KEEPS_FILES,
                 KindTrait.FITS_IN_CONTAINERS,
                 KindTrait.SKIPS_HEALTH_CHECK);
+    }
+
+    @Override
+    public boolean hasPortPaths() {
+        return true;
     }
 
     @Override
@@ -260,6 +266,7 @@ public final class JupyterDriver implements KindDriver {
                 warn_about_missing_bytecode()
                 prepare_kernel_environment()
                 create_r_libraries()
+                enable_previews(c, server, classic)
                 if classic:
                     repair_terminal(server.extra_static_paths)
                 """.formatted(

@@ -90,6 +90,11 @@ public interface KindDriver {
         return Optional.empty();
     }
 
+    /// Returns whether the editor serves a port of its user at `proxy/PORT/` below the session's address.
+    default boolean hasPortPaths() {
+        return false;
+    }
+
     /// Returns the plans for forking the app's sessions from a parent, or empty if each session starts as a new
     /// process.
     default Optional<Forking> forking(App app) {

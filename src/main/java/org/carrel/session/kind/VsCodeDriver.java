@@ -33,7 +33,7 @@ public final class VsCodeDriver implements KindDriver {
     private static final String PROGRAM = "code-server";
     private static final String START_SCRIPT = "start-code-server.sh";
     private static final Map<String, String> FILES =
-            BundledFiles.read("/session/kind/vscode/", List.of(START_SCRIPT, "code-server.yaml"));
+            BundledFiles.read("/session/kind/vscode/", List.of(START_SCRIPT, "code-server.yaml", "own-ports.cjs"));
     private static final ProxyRules RULES = ProxyRules.PLAIN.withoutWebSocketInput();
 
     private final InstalledPrograms installedPrograms;
@@ -61,6 +61,11 @@ public final class VsCodeDriver implements KindDriver {
     }
 
     @Override
+    public boolean hasPortPaths() {
+        return true;
+    }
+
+    @Override
     public ProxyRules rules() {
         return RULES;
     }
@@ -71,8 +76,6 @@ public final class VsCodeDriver implements KindDriver {
                 List.of("/bin/sh", site.baseDirectory() + "/" + START_SCRIPT, KindDriver.socketOf(site)));
         argv.addAll(command(app));
         Map<String, String> environment = new TreeMap<>(app.environment());
-        // The port proxy would serve the pages of any local user's server on this session's origin.
-        environment.putIfAbsent("CS_DISABLE_PROXY", "true");
         return new Plan(
                 argv, environment, AppLocation.directory(app), FILES, List.of(), new Probe.Get("/healthz", 200, 200));
     }

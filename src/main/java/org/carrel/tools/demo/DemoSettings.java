@@ -166,6 +166,7 @@ public record DemoSettings(Settings settings, String password) {
                         true,
                         true,
                         true,
+                        true,
                         Optional.empty(),
                         true,
                         Settings.ProxySharing.ANONYMOUS),
