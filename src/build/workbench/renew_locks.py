@@ -14,7 +14,9 @@ import tempfile
 from operator import itemgetter
 from pathlib import Path
 
-COMMON_PACKAGES = ["jupyterlab", "ipykernel", "ipywidgets", "nbgitpuller", "numpy", "pandas", "scipy"]
+COMMON_PACKAGES = [
+    "jupyterlab", "jupyter-server-proxy", "ipykernel", "ipywidgets", "nbgitpuller", "numpy", "pandas", "scipy",
+]
 PACKAGES = [*COMMON_PACKAGES, "matplotlib"]
 # On conda-forge, the package matplotlib also installs Qt.
 CONDA_PACKAGES = ["python=3.13", "pip", *COMMON_PACKAGES, "matplotlib-base", "jupyter-resource-usage"]

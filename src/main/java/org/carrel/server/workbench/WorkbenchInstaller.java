@@ -23,6 +23,11 @@ public final class WorkbenchInstaller {
     /// Loads the server, the Python kernel and the terminal, and with them their compiled libraries.
     private static final String CHECK = "import jupyterlab.labapp, ipykernel.kernelapp, terminado";
 
+    /// These files would turn the port proxy on everywhere. A session turns it on where it is safe (previews.py).
+    private static final List<String> PROXY_SWITCHES = List.of(
+            "etc/jupyter/jupyter_server_config.d/jupyter-server-proxy.json",
+            "etc/jupyter/jupyter_notebook_config.d/jupyter-server-proxy.json");
+
     private final InstallHost host;
     private final Workbench workbench;
     private final List<WorkbenchSource> sources;
@@ -132,6 +137,7 @@ public final class WorkbenchInstaller {
             PrivateDirectory.remove(scratch);
             host.run(List.of(prefix.resolve("bin/python").toString(), "-I", "-c", CHECK), Map.of());
             new RKernel(host).addTo(prefix);
+            for (String file : PROXY_SWITCHES) Files.deleteIfExists(prefix.resolve(file));
             workbench.activate(prefix, source);
         } catch (IOException failed) {
             if (!workbench.isCurrent(draft)) workbench.remove(draft);

@@ -37,6 +37,8 @@ class WorkbenchInstallerTest {
             cp "$CONDA_PKGS_DIRS"/noarch/jupyterlab-* "$prefix/bin/jupyter-lab"
             printf '#!/bin/sh\\nexit %s\\n' "${PYTHON_STATUS:-0}" >"$prefix/bin/python"
             chmod 777 "$prefix"/bin/*
+            switches=$prefix/etc/jupyter/jupyter_server_config.d
+            mkdir -p "$switches" && touch "$switches/jupyter-server-proxy.json"
             [ -z "${HANG:-}" ] || { : >"$ROOT/hanging"; sleep 600; }
             """;
 
@@ -67,6 +69,13 @@ class WorkbenchInstallerTest {
                 .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
         assertThat(workbench.directory().resolve("1").toFile().list()).containsExactly("env");
         assertThat(machine.root.resolve("home").toFile().list()).containsExactly(".condarc");
+    }
+
+    @Test
+    void the_port_proxy_is_off_until_a_session_turns_it_on() throws Exception {
+        machine.installer(publish("1")).installOrUpdate();
+        assertThat(workbench.directory().resolve("1/env/etc/jupyter/jupyter_server_config.d"))
+                .isEmptyDirectory();
     }
 
     @Test
@@ -227,7 +236,8 @@ class WorkbenchInstallerTest {
     @Test
     void the_conda_locks_have_the_packages_of_a_course() throws IOException {
         for (String lock : List.of("conda-x86_64", "conda-aarch64"))
-            for (String name : List.of("ipywidgets", "nbgitpuller", "numpy", "pandas", "scipy", "matplotlib"))
+            for (String name : List.of(
+                    "ipywidgets", "jupyter-server-proxy", "nbgitpuller", "numpy", "pandas", "scipy", "matplotlib"))
                 assertThat(Files.readString(Path.of("src/main/resources/server/workbench", lock + ".txt")))
                         .as(lock)
                         .containsPattern("\\s" + name + "(-base)?(-|==)[0-9]");
