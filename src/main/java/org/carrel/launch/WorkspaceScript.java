@@ -18,6 +18,8 @@ public final class WorkspaceScript {
     public static final String TEXT = read();
     /// A session that is launched with this variable discards the saved workspace.
     public static final String FRESH_VARIABLE = "CARREL_START_FRESH";
+    /// A session with this variable skips the saved workspace and its user's settings (ADR 148).
+    public static final String SAFE_VARIABLE = "CARREL_SAFE_START";
 
     private static final Pattern REPORT =
             Pattern.compile("carrel: the workspace was (?:not saved|saved \\(([0-9]{1,18}) bytes\\))$");

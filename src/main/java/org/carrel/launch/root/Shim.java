@@ -6,6 +6,9 @@ final class Shim {
     /// The first line that the shim writes to standard error.
     static final String STARTED = "carrel-shim-began";
 
+    /// The shim writes this line before it runs a login shell. If no line follows, a login script has exited.
+    static final String LOGIN = "carrel-shim-login";
+
     /// The last line that the shim writes to standard error before redirecting it to the session's log.
     static final String READY = "carrel-shim-ready";
 
@@ -34,10 +37,21 @@ final class Shim {
     /// Carrel reads the progress of the launch from standard error. The script discards the login shell's own
     /// output, which would interfere with those messages.
     static final String LOGIN_SCRIPT = """
+            echo %s >&2
             shell=$1
             shift
             exec 4>&1 5>&2 >/dev/null 2>&1
             exec "$shell" -l -c 'exec "$@" >&4 2>&5 4>&- 5>&-' carrel-login "$@"
+            """.formatted(LOGIN);
+
+    /// Like `LOGIN_SCRIPT`, but reads only the machine's profile (ADR 148).
+    static final String SAFE_LOGIN_SCRIPT = """
+            echo "carrel: skipped the user's login script"
+            shell=$1
+            shift
+            exec 4>&1 5>&2 >/dev/null 2>&1
+            exec "$shell" -c '[ ! -r /etc/profile ] || . /etc/profile
+            exec "$@" >&4 2>&5 4>&- 5>&-' carrel-login "$@"
             """;
 
     /// A script that runs the session's program as the session's user, and records the exit status. The arguments

@@ -19,6 +19,7 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.MemoryRules;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.ShellScript;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.protocol.ProcessSpec;
 import org.carrel.launch.protocol.SessionLeader;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
@@ -108,9 +109,10 @@ record Spawn(
             throw new LaunchException("the session needs a private network, which is available only if Carrel"
                     + " is started as root; make the app listen on `{socket}` instead");
         IgnoredSignals.hideFromChildren();
-        Path setupScript = writeLaunchFiles();
-        Attempt attempt = attempt(enrollment.commandPrefix(), setupScript, boot);
-        if (!enrollment.commandPrefix().isEmpty() && !attempt.errorOutput().contains(Shim.STARTED)) {
+        Path setupScript = writeLaunchFiles(sessionEnvironment());
+        List<String> commandPrefix = enrollment.commandPrefix();
+        Attempt attempt = attempt(commandPrefix, setupScript, boot);
+        if (!commandPrefix.isEmpty() && !attempt.errorOutput().contains(Shim.STARTED)) {
             String reason = attempt.errorOutput().isEmpty()
                     ? "no response within " + enrollment.timeout().toSeconds() + " s"
                     : sanitize(attempt.errorOutput());
@@ -118,11 +120,26 @@ record Spawn(
                     "could not apply resource limits; starting the session without limits session={} reason={}",
                     job.id(),
                     reason);
-            attempt = attempt(List.of(), setupScript, boot);
+            commandPrefix = List.of();
+            attempt = attempt(commandPrefix, setupScript, boot);
         }
         sessionDirectory.deleteLaunchFiles();
+        if (attempt.errorOutput().endsWith(Shim.LOGIN)) return runWithoutLoginScript(commandPrefix, boot);
         if (attempt.errorOutput().endsWith(Shim.READY)) return attempt.identity();
         throw new LaunchException(failureMessage(attempt.errorOutput()));
+    }
+
+    /// This attempt never drops the limits, because a user could then avoid them with a login script.
+    private SessionLeader runWithoutLoginScript(List<String> commandPrefix, String boot)
+            throws IOException, LaunchException, InterruptedException {
+        Map<String, String> environment = sessionEnvironment();
+        environment.put(WorkspaceScript.SAFE_VARIABLE, "1");
+        environment.put("CARREL_LOGIN_FAILED", "1");
+        Attempt attempt = attempt(commandPrefix, writeLaunchFiles(environment), boot);
+        sessionDirectory.deleteLaunchFiles();
+        if (attempt.errorOutput().endsWith(Shim.READY)) return attempt.identity();
+        throw new LaunchException("the login shell exited before it ran the app; check ~/.bash_profile, ~/.profile"
+                + " and /etc/profile for `exec` or `exit`");
     }
 
     /// @param errorOutput the standard error output until the shim was ready or the launch failed
@@ -155,10 +172,10 @@ record Spawn(
     }
 
     /// @return the setup script
-    private Path writeLaunchFiles() throws IOException {
+    private Path writeLaunchFiles(Map<String, String> environment) throws IOException {
         FileOwner launcher = FileOwner.self();
-        List<String> session =
-                sessionCommand(sessionDirectory.writeLaunchFile(LaunchFile.APP, account.owner(), appScript()));
+        Path appScript = sessionDirectory.writeLaunchFile(LaunchFile.APP, account.owner(), appScript(environment));
+        List<String> session = sessionCommand(appScript, environment.containsKey(WorkspaceScript.SAFE_VARIABLE));
         List<String> command = new ArrayList<>(setupCommand());
         Path input = Path.of("/dev/null");
         if (pam.isPresent()) {
@@ -181,7 +198,7 @@ record Spawn(
                 "setsid");
     }
 
-    private List<String> sessionCommand(Path appScript) {
+    private List<String> sessionCommand(Path appScript, boolean isSafe) {
         List<String> command = new ArrayList<>();
         if (job.ownNetwork())
             command.addAll(List.of("unshare", "-n", "/bin/sh", "-c", PortRelay.LOOPBACK_UP, "carrel-network"));
@@ -193,19 +210,26 @@ record Spawn(
         command.addAll(List.of("/usr/bin/env", "-i"));
         command.addAll(assignments(defaultEnvironment()));
         if (pam.isPresent()) command.add(PamSession.VARIABLES_PLACEHOLDER);
-        if (isPersonalAccount())
-            command.addAll(List.of("/bin/sh", "-c", Shim.LOGIN_SCRIPT, "carrel-login", loginShell()));
+        if (isPersonalAccount()) command.addAll(loginCommand(isSafe));
         command.addAll(List.of("/bin/sh", appScript.toString()));
         return command;
     }
 
-    private String appScript() {
+    private List<String> loginCommand(boolean isSafe) {
+        String shell = loginShell();
+        if (!isSafe) return List.of("/bin/sh", "-c", Shim.LOGIN_SCRIPT, "carrel-login", shell);
+        // zsh always reads ~/.zshenv.
+        return List.of(
+                "/bin/sh", "-c", Shim.SAFE_LOGIN_SCRIPT, "carrel-login", shell.endsWith("/zsh") ? "/bin/sh" : shell);
+    }
+
+    private String appScript(Map<String, String> environment) {
         String directory = job.directory().isEmpty() ? sessionDirectory.tmp().toString() : job.directory();
         String sockets = isPersonalAccount() ? sessionDirectory.sockets().toString() : "";
         List<String> command = new ArrayList<>(
                 List.of("/bin/sh", "-c", Shim.SUPERVISE_SCRIPT, "carrel-session", umask(), directory, sockets));
         command.addAll(job.argv());
-        return ShellScript.exports(sessionEnvironment()) + "exec " + quote(command) + "\n";
+        return ShellScript.exports(environment) + "exec " + quote(command) + "\n";
     }
 
     private String groups() {
@@ -269,7 +293,7 @@ record Spawn(
     private String failureMessage(String errorOutput) {
         String last = errorOutput
                 .lines()
-                .filter(line -> !line.equals(Shim.STARTED))
+                .filter(line -> !line.equals(Shim.STARTED) && !line.equals(Shim.LOGIN))
                 .reduce((first, second) -> second)
                 .orElse("the process exited without an error message");
         if (last.contains("can't cd to") || last.contains("cd:"))

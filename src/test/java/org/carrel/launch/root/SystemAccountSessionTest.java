@@ -181,6 +181,21 @@ class SystemAccountSessionTest {
         launcher.clean(id, handle);
     }
 
+    @Test
+    void a_login_script_that_replaces_the_shell_leads_to_a_safe_start() throws Exception {
+        command("usermod", "--shell", "/bin/bash", ACCOUNT);
+        Path profile = Files.writeString(homes.resolve(ACCOUNT + "/.bash_profile"), "exec sh\n");
+        try {
+            SessionId id = LauncherContract.newId();
+            Handle handle = run(id, ADA, "sh", "-c", "echo safe=$CARREL_SAFE_START");
+            Await.until("its end", () -> !(launcher.status(handle) instanceof WorkloadStatus.Alive));
+            assertThat(log(id)).contains("skipped the user's login script", "safe=1");
+            launcher.clean(id, handle);
+        } finally {
+            Files.delete(profile);
+        }
+    }
+
     /// An attacker who controls the unprivileged Carrel process could specify any PID.
     @Test
     void cannot_signal_a_users_processes_outside_the_session() throws Exception {
