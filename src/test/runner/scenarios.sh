@@ -279,7 +279,7 @@ scenario_demo() {
 
 # Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
 scenario_editors() {
-    with_editors junit SecretsPageTest,EditorContractTest,SettingsContractTest || return
+    with_editors junit SecretsPageTest,EditorContractTest,SettingsContractTest,SafeStartContractTest || return
     need_packages python3-jupyter-server python3-aiohttp
     need_conda previews jupyterlab jupyter-server-proxy dash streamlit distributed bokeh
     with_editors junit EditorPreviewsTest "previews=$CACHE/previews" || return

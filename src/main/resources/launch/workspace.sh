@@ -6,7 +6,8 @@ cd "$2" 2>/dev/null || exit 0
 
 if [ "$1" = discard ]; then
     # Unsaved documents and the command history are stored elsewhere, and are kept.
-    exec rm -rf sessions/active/session-*/suspended-session-data suspended-session ctx replaced-workspaces
+    exec rm -rf sessions/active/session-*/suspended-session-data suspended-session ctx replaced-workspaces \
+        workspaces/safe
 fi
 
 # An uncompressed file is a list, which ends with R's code for NULL (serialize.c).

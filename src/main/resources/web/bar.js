@@ -28,6 +28,7 @@
   let cut; // a timer
   let asking = false;
   let restarts = false;
+  let skipsSettings = false; // in that restart
   let looking = false; // at the page behind the card
   let said = "";
   let keptFrom = ""; // the end that was put off, until its machine tells the new one
@@ -286,7 +287,7 @@
   function render() {
     if (restarts && !asking && hasEnded()) {
       restarts = false;
-      location.assign(state.startUrl);
+      location.assign(skipsSettings ? state.safeUrl : state.startUrl);
     }
     const old = root.querySelector(".bar, .veil");
     const held = root.activeElement?.dataset.act;
@@ -299,7 +300,7 @@
     else root.append(fresh);
     if (card && !old?.matches(".veil")) fresh.firstChild.focus(); // not a way out: who types on presses none by accident
     else if (held) (fresh.querySelector(`[data-act="${held}"]`) ?? fresh.querySelector("a, button"))?.focus();
-    if (state.notices?.length || state.outOfMemory || state.usesFormerHome || root.querySelector(".told")) notices().catch(() => {});
+    if (state.notices?.length || state.outOfMemory || state.usesFormerHome || isSafeStart() || root.querySelector(".told")) notices().catch(() => {});
     if (consent || asker()) askConsent().catch(() => (consent = undefined));
   }
 
@@ -311,7 +312,7 @@
   /** To all users, such as "Maintenance at 18:00". */
   async function notices() {
     const told = await import(new URL("web/told.js", base));
-    told.tell(root, [...(state.notices ?? []), ...memoryNotice(), ...formerHomeNotice()], host.lang, t("put-away"));
+    told.tell(root, [...(state.notices ?? []), ...memoryNotice(), ...formerHomeNotice(), ...safeStartNotice()], host.lang, t("put-away"));
     host.hidden = !veiled() && quiet();
   }
 
@@ -325,6 +326,21 @@
   /** `until` identifies the notice, so dismissing it applies only to this session. */
   function formerHomeNotice() {
     return state.usesFormerHome && !hasEnded() ? [{ kind: "warning", text: t("former-home-why"), until: state.session }] : [];
+  }
+
+  function isSafeStart() {
+    return typeof state.safeStart === "string" && !hasEnded();
+  }
+
+  function safeStartNotice() {
+    if (!isSafeStart()) return [];
+    const file = state.safeStart && t("safe-file", { file: state.safeStart });
+    return [{ kind: "warning", text: `${t("safe-why")} ${file}`.trim(), until: state.session }];
+  }
+
+  function restartSafely() {
+    restarts = skipsSettings = true;
+    stop();
   }
 
   function pill() {
@@ -342,6 +358,7 @@
     }
     if (asking) {
       bar.append(element("span", {}, workspace() || t("sure")), button(restarts ? "restart" : "yes", "danger", stop), button("no", "", () => ask(false)));
+      if (state.safeUrl) bar.append(button("safe-restart", "", restartSafely));
       return bar;
     }
     // in a tab of its own: what was set on this page stays
@@ -536,6 +553,7 @@
 
   function ask(whether, toRestart = false) {
     restarts = toRestart;
+    skipsSettings = false;
     asking = whether;
     render();
     root.querySelector(`[data-act="${whether ? "no" : "stop"}"]`)?.focus();

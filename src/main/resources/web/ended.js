@@ -7,7 +7,7 @@ import { whomToTell } from "./tell.js";
 import { at, t } from "./words.js";
 import { workspace } from "./workspace.js";
 
-const { appTitle, sentence, endedAt, lastLines, appOwners, startUrl, portalUrl, reader } = facts();
+const { appTitle, sentence, endedAt, lastLines, appOwners, startUrl, safeUrl, portalUrl, reader } = facts();
 const main = frame({ wide: false, portalUrl });
 document.title = t("ended.title", { title: appTitle });
 
@@ -23,6 +23,7 @@ main.append(
       "div.row",
       {},
       startUrl && h("a.button.primary", { href: startUrl }, t("session.start-again")),
+      safeUrl && h("a.button.plain", { href: safeUrl }, t("wait.safe")),
       h("a.button.plain", { href: portalUrl }, t("wait.back")),
     ),
   ),

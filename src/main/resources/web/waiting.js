@@ -11,7 +11,7 @@ import { whomToTell } from "./tell.js";
 import { duration, n, now, t } from "./words.js";
 
 const STAGES = ["reserved", "queued", "fetching", "starting", "waiting", "answering", "ready"];
-const { session: id, appTitle, name, since, usualMs, eventsUrl, startUrl, landing, appOwners, me } = facts();
+const { session: id, appTitle, name, since, usualMs, eventsUrl, startUrl, safeUrl, landing, appOwners, me } = facts();
 const title = name && name !== "default" ? `${appTitle} · ${name}` : appTitle;
 const mayRead = !appOwners || me.admin || appOwners.includes(me.user);
 const main = frame({ me, wide: false });
@@ -182,7 +182,14 @@ function fail() {
     ),
     !mayRead && whomToTell(appOwners),
     seen.log?.length > 0 && [h("h2", {}, t("log.last")), h("pre.log", { tabindex: "0" }, seen.log.join("\n"))],
-    h("div.row", {}, h("a.button.primary", { href: startUrl }, t("wait.again")), seen.log?.length > 0 && h("button.plain", { type: "button", onclick: copy }, t("bar.copy")), h("a.button.plain", { href: "/" }, t("wait.back"))),
+    h(
+      "div.row",
+      {},
+      h("a.button.primary", { href: startUrl }, t("wait.again")),
+      safeUrl && h("a.button.plain", { href: safeUrl }, t("wait.safe")),
+      seen.log?.length > 0 && h("button.plain", { type: "button", onclick: copy }, t("bar.copy")),
+      h("a.button.plain", { href: "/" }, t("wait.back")),
+    ),
   );
   say(`${t("wait.failed", { title })}. ${said(seen.sentence ?? seen.plain).textContent}`);
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///     option
 /// @param elsewhere true to start without waiting for unreachable nodes that may already run the session
 /// @param fresh true to delete the workspace that an earlier session with this name has saved
+/// @param safe true to start an editor without the user's own settings, packages and saved workspace
 @JsonInclude(JsonInclude.Include.NON_NULL) // An older server refuses a field that it does not know, even a null.
 public record StartRequest(
         @Nullable String app,
@@ -23,9 +24,10 @@ public record StartRequest(
         @Nullable String ticket,
         @Nullable Boolean elsewhere,
         @Nullable Map<String, String> choices,
-        @Nullable Boolean fresh) {
+        @Nullable Boolean fresh,
+        @Nullable Boolean safe) {
     /// Returns a request to start a session on any node, without queuing.
     public static StartRequest of(String app, @Nullable String name) {
-        return new StartRequest(app, name, null, null, null, null, null, null);
+        return new StartRequest(app, name, null, null, null, null, null, null, null);
     }
 }

@@ -94,6 +94,9 @@ final class StartCommand extends ApiCommand {
     @Option(names = "--fresh", description = "Delete the saved RStudio workspace instead of restoring it.")
     boolean fresh;
 
+    @Option(names = "--safe", description = "Start an editor without your own settings, packages and saved workspace.")
+    boolean safe;
+
     @Option(names = "--yes", description = "Skip the confirmation prompt of --fresh.")
     boolean yes;
 
@@ -175,7 +178,8 @@ final class StartCommand extends ApiCommand {
                         ticket,
                         elsewhere,
                         choices.isEmpty() ? null : choices,
-                        fresh ? true : null);
+                        fresh ? true : null,
+                        safe ? true : null);
                 return client.post(ApiProtocol.SESSIONS, request, SessionInfo.class);
             } catch (ApiException refusal) {
                 ticket = refusal.problem().map(Problem::ticket).orElse(null);

@@ -49,11 +49,31 @@ local(envir = new.env(parent = baseenv()), {
     if (file.rename(file, file.path(directory, "environment"))) unlink(paste0(file, "-previous"))
   }
 
-  replace_load <- function(replacement) {
-    was_locked <- bindingIsLocked("load", baseenv())
-    unlockBinding("load", baseenv())
-    assign("load", replacement, baseenv())
-    if (was_locked) lockBinding("load", baseenv())
+  replace_base <- function(name, replacement) {
+    was_locked <- bindingIsLocked(name, baseenv())
+    unlockBinding(name, baseenv())
+    assign(name, replacement, baseenv())
+    if (was_locked) lockBinding(name, baseenv())
+  }
+
+  # A killed R runs no more code, so a file says in advance what R is loading. rsession.sh looks for that file.
+  loading_file <- file.path(Sys.getenv("CARREL_RSTUDIO_TMP"), "loading")
+  note_loading <- function(file) try(suppressWarnings(cat(normalizePath(file), file = loading_file)), silent = TRUE)
+  finish_loading <- function(...) unlink(loading_file)
+
+  # R calls .First.sys() after the profiles and .First() (?Startup).
+  watch_profiles <- function() {
+    profiles <- c(Sys.getenv("R_PROFILE_USER"), ".Rprofile", "~/.Rprofile")
+    profile <- profiles[match(TRUE, file.exists(profiles), nomatch = 0)]
+    note_loading(setdiff(profile, "/dev/null"))
+    original <- .First.sys
+    replace_base(".First.sys", function() {
+      replace_base(".First.sys", original)
+      # From now on, an orderly exit is not a failure.
+      reg.finalizer(globalenv(), finish_loading, onexit = TRUE)
+      on.exit(finish_loading())
+      original()
+    })
   }
 
   # If the objects cannot be loaded, RStudio continues without them, and later saves an empty workspace over them. No
@@ -61,10 +81,16 @@ local(envir = new.env(parent = baseenv()), {
   original_load <- load
   guarded_load <- function(file, envir = parent.frame(), ...) {
     is_restore <- any(grepl("/(session-[^/]+/suspended-session-data|ctx/ctx-[^/]*)/environment$", file))
+    if (is_restore || any(grepl("/[.]RData$", file))) {
+      note_loading(file)
+      # RStudio loads the workspace's packages next.
+      on.exit(note_loading(character()))
+    }
     if (!is_restore) return(original_load(file, envir, ...))
-    replace_load(original_load)
-    on.exit(set_aside(file))
+    replace_base("load", original_load)
+    on.exit(set_aside(file), add = TRUE)
     objects <- original_load(file, envir, ...)
+    note_loading(character())
     on.exit()
     delete_when_stale(file, objects)
     invisible(objects)
@@ -80,9 +106,16 @@ local(envir = new.env(parent = baseenv()), {
     skipped <- Sys.glob(file.path(state, "sessions/active/session-*/suspended-session-data/environment"))
     for (file in skipped) set_aside(file)
   }
-  replace_load(guarded_load)
+  watch_profiles()
+  replace_base("load", guarded_load)
   setHook("rstudio.sessionInit", function(is_new) {
-    replace_load(original_load)
+    replace_base("load", original_load)
+    finish_loading()
+    if (nzchar(Sys.getenv("CARREL_SAFE_START"))) {
+      cat("This is a safe start. R has skipped your profile, your packages and your saved workspace.\n")
+    } else if (nzchar(Sys.getenv("CARREL_FOLLOWS_SAFE_START"))) {
+      mention("safe", "To load the objects of your last safe start, run load(%s)")
+    }
     if (is_new) mention("R-*", "To load the objects that you saved with another version of R, run load(%s)")
     mention("unrestored-*", "R did not restore a saved workspace. To load it, run load(%s). Then delete that file.")
   })

@@ -32,6 +32,31 @@ await_previous_r() (
     return 1
 )
 
+# hooks.R keeps the file `loading` while R loads a profile or a workspace. If R died meanwhile, the next R would die
+# too, so the rest of the session is a safe start. The file `safe` then names the cause.
+fall_back_after_death_in_load() (
+    cd "$CARREL_RSTUDIO_TMP" && cause=$(cat loading 2>/dev/null) || return
+    case $cause in
+    */environment)
+        # Later sessions must not load this workspace either. hooks.R tells the user where it is.
+        mkdir -p "$RSTUDIO_DATA_HOME/workspaces" &&
+            kept=$(mktemp -d "$RSTUDIO_DATA_HOME/workspaces/unrestored-XXXXXX")/suspended-session-data &&
+            mkdir "$kept" && mv "$cause" "$kept" && rm -f "$cause-previous" && cause=$kept/environment
+        ;;
+    esac
+    echo "carrel: R died while it was loading ${cause:-its startup files}" >&2
+    printf %s "$cause" >safe
+    rm -f loading
+)
+
+has_saved_state() (
+    cd "$RSTUDIO_DATA_HOME" || return
+    for state in sessions/active/session-*/suspended-session-data suspended-session ctx/*; do
+        [ ! -d "$state" ] || return 0
+    done
+    return 1
+)
+
 # Prints the machine's preferences with more defaults. RStudio reads its option for the profile only after R has
 # started (UserPrefsComputedLayer.cpp).
 print_preferences() (
@@ -57,7 +82,26 @@ with_default() {
 exec 9<"$0"
 flock -n 9 2>/dev/null || [ $? != 1 ] || exit 0
 await_previous_r || exit 0
-if [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then clean_up_after_previous_r; else /bin/sh "$carrel_base/resume.sh"; fi
+carrel_skipped=$RSTUDIO_DATA_HOME/workspaces/skipped
+if [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then
+    clean_up_after_previous_r
+    fall_back_after_death_in_load
+else
+    if [ -d "$carrel_skipped" ]; then
+        /bin/sh "$carrel_base/swap.sh" safe skipped
+        export CARREL_FOLLOWS_SAFE_START=1
+    fi
+    /bin/sh "$carrel_base/resume.sh"
+fi
+if [ -n "${CARREL_SAFE_START:-}" ] || [ -f "$CARREL_RSTUDIO_TMP/safe" ]; then
+    [ -d "$carrel_skipped" ] || /bin/sh "$carrel_base/swap.sh" skipped safe
+    # shellcheck disable=SC2034  # safe.sh reads it.
+    carrel_cause=$(cat "$CARREL_RSTUDIO_TMP/safe" 2>/dev/null)
+    # shellcheck source=/dev/null
+    . "$carrel_base/safe.sh"
+    # An R without a saved state would load .RData. RStudio rejects an option that is given twice.
+    case " $* " in *' --r-restore-workspace'*) ;; *) has_saved_state || set -- "$@" --r-restore-workspace 0 ;; esac
+fi
 /bin/sh "$carrel_base/workspace.sh" protect "$RSTUDIO_DATA_HOME"
 # A killed R leaves this flag set, and the next R does not write it before its first command.
 for carrel_flag in "$RSTUDIO_DATA_HOME"/sessions/active/session-*/properites/executing; do

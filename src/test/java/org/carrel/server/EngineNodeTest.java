@@ -166,7 +166,7 @@ class EngineNodeTest {
 
     @Test
     void a_local_app_runs_only_on_the_plain_node() throws Exception {
-        StartRequest onEngine = new StartRequest("plain", "two", "batch", null, null, null, null, null);
+        StartRequest onEngine = new StartRequest("plain", "two", "batch", null, null, null, null, null, null);
         assertThatThrownBy(() -> engineGateway.post(ApiProtocol.SESSIONS, onEngine))
                 .hasMessageContaining("batch uses a different engine");
         assertThat(start(engineGateway, "plain", "one").node()).isEqualTo("local");

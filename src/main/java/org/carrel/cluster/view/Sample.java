@@ -14,6 +14,8 @@ import org.carrel.domain.session.StopEffect;
 /// @param lastInput the time of the user's last activity
 /// @param project the current project directory, if the app reports one
 /// @param isOutdated whether the app's settings or packages had changed when the session last woke
+/// @param safeStart present if the editor runs without its user's settings. The value names the file to check,
+///     and may be empty
 public record Sample(
         double cpuPercent,
         long memoryBytes,
@@ -24,7 +26,8 @@ public record Sample(
         IdleVerdict verdict,
         Optional<String> project,
         StopEffect stopEffect,
-        boolean isOutdated) {
+        boolean isOutdated,
+        Optional<String> safeStart) {
     public Sample {
         cpuHistory = List.copyOf(cpuHistory);
         memoryHistory = List.copyOf(memoryHistory);
@@ -50,7 +53,8 @@ public record Sample(
                 verdict,
                 project,
                 StopEffect.LOSES,
-                false);
+                false,
+                Optional.empty());
     }
 
     public Sample with(StopEffect effect) {
@@ -64,7 +68,8 @@ public record Sample(
                 verdict,
                 project,
                 effect,
-                isOutdated);
+                isOutdated,
+                safeStart);
     }
 
     public Sample withOutdated(boolean outdated) {
@@ -78,6 +83,22 @@ public record Sample(
                 verdict,
                 project,
                 stopEffect,
-                outdated);
+                outdated,
+                safeStart);
+    }
+
+    public Sample withSafeStart(Optional<String> file) {
+        return new Sample(
+                cpuPercent,
+                memoryBytes,
+                cpuHistory,
+                memoryHistory,
+                connections,
+                lastInput,
+                verdict,
+                project,
+                stopEffect,
+                isOutdated,
+                file);
     }
 }

@@ -117,7 +117,8 @@ public record Choices(List<Choice> offered, Selection made) {
         }
         return chosen.with(variables)
                 .withChoices(new Choices(
-                        offered, new Selection(made, wanted.fresh(), wanted.unopenedUntil(), wanted.job())));
+                        offered,
+                        new Selection(made, wanted.fresh(), wanted.safe(), wanted.unopenedUntil(), wanted.job())));
     }
 
     private Optional<Choice> choice(String name) {

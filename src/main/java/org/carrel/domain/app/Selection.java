@@ -13,11 +13,12 @@ import java.util.stream.Collectors;
 /// @param options at most `Choices.MAX_CHOICES` options, keyed by the name of the choice and sorted for display
 /// @param fresh whether to delete the saved workspace instead of restoring it. This applies to one start, so a session
 ///     does not store it
+/// @param safe whether to start an editor without its user's settings. This also applies to one start
 /// @param unopenedUntil present if a course, and not the user, asks for the session. The session keeps this value
 ///     until it is opened, and otherwise ends at this time (docs/adr/0102)
 /// @param job present if the session runs a command in place of the app
 public record Selection(
-        Map<String, String> options, boolean fresh, Optional<Instant> unopenedUntil, Optional<Job> job) {
+        Map<String, String> options, boolean fresh, boolean safe, Optional<Instant> unopenedUntil, Optional<Job> job) {
     public static final Selection NONE = new Selection(Map.of());
 
     public Selection {
@@ -30,19 +31,23 @@ public record Selection(
     }
 
     public Selection(Map<String, String> options) {
-        this(options, false, Optional.empty(), Optional.empty());
+        this(options, false, false, Optional.empty(), Optional.empty());
     }
 
     public Selection withFresh(boolean isFresh) {
-        return new Selection(options, isFresh, unopenedUntil, job);
+        return new Selection(options, isFresh, safe, unopenedUntil, job);
+    }
+
+    public Selection withSafe(boolean isSafe) {
+        return new Selection(options, fresh, isSafe, unopenedUntil, job);
     }
 
     public Selection withUnopenedUntil(Optional<Instant> until) {
-        return new Selection(options, fresh, until, job);
+        return new Selection(options, fresh, safe, until, job);
     }
 
     public Selection withJob(Optional<Job> other) {
-        return new Selection(options, fresh, unopenedUntil, other);
+        return new Selection(options, fresh, safe, unopenedUntil, other);
     }
 
     public boolean isEarlyStart() {

@@ -223,7 +223,7 @@ final class SessionTransitions {
                         now,
                         reserved,
                         Sharing.NONE,
-                        app.choices().made().withFresh(false),
+                        app.choices().made().withFresh(false).withSafe(false),
                         List.of())
                 .boundTo(start.account())
                 .withPublishedApp(app);

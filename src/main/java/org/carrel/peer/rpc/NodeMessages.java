@@ -108,7 +108,8 @@ public final class NodeMessages {
             @Nullable String project,
             @Nullable Boolean anyway,
             @Nullable String stopEffect,
-            @Nullable Boolean outdated) {}
+            @Nullable Boolean outdated,
+            @Nullable String safeStart) {}
 
     /// @param mark an opaque cursor for the next request
     /// @param whole true if all sessions are listed, false if only the changes since the request's cursor are

@@ -128,6 +128,7 @@ final class PlacementMessages {
             long waitedMillis,
             @Nullable Map<String, String> choices,
             @Nullable Boolean fresh,
+            @Nullable Boolean safe,
             @Nullable Instant unopenedUntil,
             @Nullable JobJson job)
             implements Call {
@@ -141,6 +142,7 @@ final class PlacementMessages {
                     clampDuration(waitedMillis),
                     NodeMessageCodec.selection(choices)
                             .withFresh(Boolean.TRUE.equals(fresh))
+                            .withSafe(Boolean.TRUE.equals(safe))
                             .withUnopenedUntil(Optional.ofNullable(unopenedUntil))
                             .withJob(JobJson.read(job)));
         }
@@ -297,6 +299,7 @@ final class PlacementMessages {
     /// @param warm null if the node runs an older version without warm sessions
     /// @param choices null if the node runs an older version that ignores the selected options
     /// @param fresh null if the node runs an older version that always restores the saved workspace
+    /// @param safe null if the node runs an older version that always loads the user's settings
     /// @param earlyStarts null if the node runs an older version that would treat an early start as the user's own
     /// @param jobs null if the node runs an older version that would start the editor in place of a job
     record Report(
@@ -313,6 +316,7 @@ final class PlacementMessages {
             @Nullable String obstacle,
             @Nullable Boolean choices,
             @Nullable Boolean fresh,
+            @Nullable Boolean safe,
             @Nullable Boolean earlyStarts,
             @Nullable Boolean jobs,
             @Nullable Message obstacleMessage)
@@ -428,6 +432,7 @@ final class PlacementMessages {
                         waited.toMillis(),
                         NodeMessageCodec.toJson(selection),
                         selection.fresh() ? true : null,
+                        selection.safe() ? true : null,
                         selection.unopenedUntil().orElse(null),
                         JobJson.of(selection));
             case PlacementCall.Withdraw(NodeEvent.Withdraw(var key, var once, var extent, var because)) ->
@@ -454,6 +459,7 @@ final class PlacementMessages {
         if (selection.job().isPresent() && report.jobs() == null) return Optional.of(JOBS_UNSUPPORTED);
         boolean isIgnored = !selection.isEmpty() && report.choices() == null
                 || selection.fresh() && report.fresh() == null
+                || selection.safe() && report.safe() == null
                 || selection.isEarlyStart() && report.earlyStarts() == null;
         return isIgnored ? Optional.of(CHOICES_UNSUPPORTED) : Optional.empty();
     }
@@ -497,6 +503,7 @@ final class PlacementMessages {
                         report.canceled(),
                         report.warm(),
                         report.problem().map(Message::text).orElse(null),
+                        true,
                         true,
                         true,
                         true,

@@ -54,7 +54,8 @@ final class RemoteSamples {
                 sample.stopEffect() == StopEffect.LOSES
                         ? null
                         : sample.stopEffect().name(),
-                sample.isOutdated() ? Boolean.TRUE : null);
+                sample.isOutdated() ? Boolean.TRUE : null,
+                sample.safeStart().orElse(null));
     }
 
     /// Combines the samples from another node with their history.
@@ -83,7 +84,8 @@ final class RemoteSamples {
                 verdict(json),
                 Optional.ofNullable(json.project()).filter(it -> it.length() <= MAX_PROJECT_LENGTH),
                 stopEffect(json),
-                Boolean.TRUE.equals(json.outdated()));
+                Boolean.TRUE.equals(json.outdated()),
+                Optional.ofNullable(json.safeStart()).map(it -> it.length() <= MAX_PROJECT_LENGTH ? it : ""));
     }
 
     private static StopEffect stopEffect(SampleJson json) {

@@ -50,6 +50,7 @@ import org.carrel.launch.LocalProcesses.Activity;
 import org.carrel.launch.Usage;
 import org.carrel.session.WeeklyHours;
 import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.SafeStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -277,12 +278,28 @@ final class SessionMonitor implements AutoCloseable {
             throw new IOException("the session is not connected");
         Usage usage = launcher.get().usage(target.workload().handle());
         target.runtime().checkOutdatedIfDue(() -> isOutdated(target.session()));
+        if (depth == Depth.FULL) checkSafeStart(target);
         Optional<Sleeper> sleeper = target.runtime().sleeper();
         long pageInNanos = sleeper.isPresent() ? sleeper.get().measure() : 0;
         Optional<Activity> activity = agentContext.activity(target.workload().handle());
         boolean working = depth == Depth.FULL && isWorking(target)
                 || activity.filter(Activity::working).isPresent();
         return new Measurement(depth, usage, pageInNanos, working, activity, System.nanoTime());
+    }
+
+    /// RStudio can fall back to a safe start whenever it starts another R.
+    private void checkSafeStart(SampleTarget target) {
+        KindDriver driver = agentContext.kinds().get(target.session().kind());
+        SessionRuntime runtime = target.runtime();
+        if (driver == null || driver.startupFiles().isEmpty()) return;
+        try {
+            SafeStart.reported(agentContext.stateFiles(runtime.record())).ifPresent(runtime::recordSafeStart);
+        } catch (IOException e) {
+            log.debug(
+                    "could not check for a safe start session={} cause={}",
+                    target.session().id(),
+                    e.toString());
+        }
     }
 
     private boolean isOutdated(Session session) {
@@ -419,6 +436,7 @@ final class SessionMonitor implements AutoCloseable {
                         withTimeLimit(target, verdict, now),
                         measurement.activity().flatMap(Activity::project))
                 .with(stopEffect(session, measurement.working()))
+                .withSafeStart(runtime.safeStart())
                 .withOutdated(runtime.isOutdated());
     }
 

@@ -43,6 +43,7 @@ final class SessionRuntime {
     private volatile MemoryUse pagedMemory = MemoryUse.NONE;
     private volatile boolean isOutdatedCheckDue;
     private volatile boolean isOutdated;
+    private volatile Optional<String> safeStart = Optional.empty();
     private volatile boolean visited = true;
     private volatile boolean queued;
     private volatile Optional<Instant> disconnectedSince = Optional.empty();
@@ -186,6 +187,15 @@ final class SessionRuntime {
 
     boolean isOutdated() {
         return isOutdated;
+    }
+
+    /// See `Sample.safeStart`.
+    Optional<String> safeStart() {
+        return safeStart;
+    }
+
+    void recordSafeStart(String file) {
+        safeStart = Optional.of(file);
     }
 
     /// Returns where the session's memory was when it was last measured asleep.

@@ -65,6 +65,7 @@ import org.carrel.session.kind.KindDriver.Backend;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Probe;
 import org.carrel.session.kind.KindDriver.Site;
+import org.carrel.session.kind.SafeStart;
 import org.carrel.session.kind.SessionPackages;
 import org.carrel.session.kind.WorkingCopy;
 import org.slf4j.Logger;
@@ -175,8 +176,12 @@ final class SessionStartup {
                     secret,
                     session.key().name());
             Plan plan = SessionPackages.wrap(plan(driver, session, app, site), driver, app, site);
-            if (EditorEnvironment.appliesTo(plan, driver, app))
+            if (EditorEnvironment.appliesTo(plan, driver, app)) {
                 plan = EditorEnvironment.wrap(plan, site, author(session));
+                boolean isSafe = app.choices().made().safe();
+                // A job must not run twice.
+                if (!session.isJob()) plan = SafeStart.wrap(plan, site, driver.startupFiles(), isSafe);
+            }
             SessionRecord record = initialRecord(session, app, endpoint, secret, signOn, plan);
             Optional<EngineWorkloads> engine = launcher.capability(EngineWorkloads.class);
             if (engine.isPresent()) record = record.launched(engine.get().handleOf(id));

@@ -355,6 +355,22 @@ public final class JupyterDriver implements KindDriver {
     }
 
     @Override
+    public List<String> startupFiles() {
+        return List.of(
+                ".jupyter/*config.py",
+                ".jupyter/*config.json",
+                ".jupyter/*config.d/*.json",
+                ".local/etc/jupyter/*config.d/*.json",
+                ".local/share/jupyter/kernels/*/kernel.json",
+                ".local/lib/python*/site-packages/*.pth",
+                ".local/lib/python*/site-packages/usercustomize.py",
+                ".ipython/profile_default/*config.py",
+                ".ipython/profile_default/startup/*py",
+                ".Rprofile",
+                ".Renviron");
+    }
+
+    @Override
     public List<StopStep> stopSteps(RunningSession served) {
         return List.of(
                 new StopStep.Post(prefixOf(served.endpoint()) + "/api/shutdown", Duration.ofSeconds(8)),

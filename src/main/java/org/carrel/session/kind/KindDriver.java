@@ -95,6 +95,12 @@ public interface KindDriver {
         return false;
     }
 
+    /// Returns shell patterns, relative to the home, for the user's own files that can stop this editor or its
+    /// kernels from starting. A safe start names the file that changed last. Only editors have such files.
+    default List<String> startupFiles() {
+        return List.of();
+    }
+
     /// Returns the plans for forking the app's sessions from a parent, or empty if each session starts as a new
     /// process.
     default Optional<Forking> forking(App app) {

@@ -36,7 +36,8 @@ final class PerSessionRserver {
     private static final String FIND_RSERVER = "find-rserver.sh";
     private static final String START = "start.sh";
     private static final Map<String, String> SCRIPTS = BundledFiles.read(
-            "/session/kind/rstudio/", List.of(FIND_RSERVER, START, "rsession.sh", "resume.sh", "report.sh", "hooks.R"));
+            "/session/kind/rstudio/",
+            List.of(FIND_RSERVER, START, "rsession.sh", "resume.sh", "swap.sh", "report.sh", "hooks.R"));
     private static final String EXITS_FILE = "exits";
     private static final String ACCOUNT_FILE = "account";
     private static final Pattern ACCOUNT = Pattern.compile("\\P{Cntrl}{1,256}");

@@ -164,6 +164,11 @@ public final class RStudioDriver implements KindDriver {
         return EditorTerminal.of(rserver(app), Pattern.compile(PROGRAM), app.environment());
     }
 
+    @Override
+    public List<String> startupFiles() {
+        return List.of(".Rprofile", ".Renviron", ".RData", ".config/rstudio/rstudio-prefs.json");
+    }
+
     /// Returns whether a launched server runs under the same account as Carrel.
     private boolean usesCarrelsAccount(App app) {
         return !isolatesUsers && AppLocation.usesLocalPrograms(app);

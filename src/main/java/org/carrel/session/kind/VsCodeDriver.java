@@ -113,6 +113,16 @@ public final class VsCodeDriver implements KindDriver {
     }
 
     @Override
+    public List<String> startupFiles() {
+        return List.of(
+                ".config/code-server/config.yaml",
+                ".local/share/code-server/*/settings.json",
+                ".local/share/code-server/extensions/*/",
+                ".bash_profile",
+                ".bashrc");
+    }
+
+    @Override
     public List<StopStep> stopSteps(RunningSession served) {
         return List.of(new StopStep.Send(Signal.TERM, Duration.ofSeconds(10)));
     }

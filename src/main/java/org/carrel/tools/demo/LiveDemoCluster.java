@@ -150,7 +150,7 @@ final class LiveDemoCluster implements DemoCluster {
     @Override
     public void startSession(UserId student) throws IOException {
         // A student of an earlier class may still have a session on a stopped node.
-        StartRequest request = new StartRequest(classApp().id(), null, null, null, null, true, null, null);
+        StartRequest request = new StartRequest(classApp().id(), null, null, null, null, true, null, null, null);
         clientOf(student).post(ApiProtocol.SESSIONS, request);
     }
 

@@ -39,9 +39,11 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
     static final String TICKET = "carrel-ticket";
     static final String ELSEWHERE = "carrel-elsewhere";
     static final String ON = "carrel-on";
+    /// The query parameter that starts an editor without its user's settings (docs/adr/0148).
+    static final String SAFE = "carrel-safe";
     /// An anonymous visitor opens an app in two consecutive requests. This query parameter marks the second.
     static final String ENTER = "carrel-enter";
-    private static final Set<String> START_PARAMETERS = Set.of(ASK, TICKET, ELSEWHERE, ON, ENTER);
+    private static final Set<String> START_PARAMETERS = Set.of(ASK, TICKET, ELSEWHERE, ON, SAFE, ENTER);
     /// The name of the queue ticket parameter in earlier versions.
     private static final String LEGACY_TICKET = "ticket";
 
@@ -69,9 +71,13 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
         boolean isInHome = app.storage().isEmpty()
                 && app.service().isEmpty()
                 && app.where().files().orElse(true);
-        return isInHome && EDITORS.contains(app.kind().value())
+        return isInHome && isEditor(app)
                 ? Optional.of("/app/" + app.id() + "?carrel-folder=" + PortalLinks.encoded(folder))
                 : Optional.empty();
+    }
+
+    static boolean isEditor(App app) {
+        return EDITORS.contains(app.kind().value());
     }
 
     /// Whether the query is a Shiny bookmark.

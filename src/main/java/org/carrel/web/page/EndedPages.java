@@ -43,6 +43,10 @@ record EndedPages(PageResponses responses, PortalLinks links, SessionLookup look
                 lookup.lastLines(request, session, end),
                 lookup.appOwners(session),
                 startUrl,
+                links.safeStartPath(session, request.head())
+                        .filter(_ -> end.isFault())
+                        .map(portal::concat)
+                        .orElse(null),
                 portal + "/",
                 session.owner().value(),
                 SessionMapper.workspace(end).orElse(null));

@@ -140,6 +140,7 @@ public interface PageFacts {
     /// @param eventsUrl the event stream, `/api/v1/sessions/<id>/events`
     /// @param sessionUrl the URL at which a DELETE request stops the session, `/api/v1/sessions/<id>`
     /// @param startUrl the URL for trying again after a failure
+    /// @param safeUrl the URL for trying again without the user's settings, if the app is an editor
     /// @param landing the path and query to open inside the session, usually empty
     /// @param appOwners the owners of a published app, who can read the session's log
     record WaitingFacts(
@@ -152,6 +153,7 @@ public interface PageFacts {
             String eventsUrl,
             String sessionUrl,
             String startUrl,
+            @Nullable String safeUrl,
             String landing,
             @Nullable List<String> appOwners,
             Me me)
@@ -169,6 +171,7 @@ public interface PageFacts {
     /// @param lastLines the last log lines, if the user may read them
     /// @param appOwners the owners of a published app, who can read the session's log
     /// @param startUrl the absolute URL that starts the session again
+    /// @param safeUrl the absolute URL that starts a failed editor again without the user's settings
     /// @param portalUrl the absolute URL of the portal
     /// @param reader the user whom the page addresses as "you" when it shows `sentence`; empty for another user's
     ///     session
@@ -180,6 +183,7 @@ public interface PageFacts {
             List<String> lastLines,
             @Nullable List<String> appOwners,
             String startUrl,
+            @Nullable String safeUrl,
             String portalUrl,
             String reader,
             @Nullable WorkspaceInfo workspace)
@@ -372,6 +376,8 @@ public interface PageFacts {
     /// @param stopsAnyway whether the session will be stopped even if it is in use
     /// @param silentSince when the session's node became unreachable. The other fields have not been updated since
     ///     then
+    /// @param safeUrl the URL that starts the viewer's own editor again without the viewer's settings
+    /// @param safeStart see `Sample.safeStart`. Only the owner receives it
     /// @param roles the roles that the owner can give to others; empty if the session cannot be shared
     /// @param adminsEnter whether administrators can join without approval
     /// @param hasSecrets whether participants could read the viewer's personal secrets
@@ -403,6 +409,8 @@ public interface PageFacts {
             @Nullable Instant silentSince,
             String portalUrl,
             String startUrl,
+            @Nullable String safeUrl,
+            @Nullable String safeStart,
             List<String> roles,
             boolean adminsEnter,
             boolean hasSecrets,

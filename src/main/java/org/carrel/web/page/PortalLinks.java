@@ -21,6 +21,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.sharing.ShareRole;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.access.Document;
@@ -120,10 +121,24 @@ public record PortalLinks(
     /// Returns the path for a button that starts the session `past` again. If the button is shown on the session's
     /// own host, the path is signed (see `RestartLinks`).
     String restartPath(Session past, RequestHead head) {
+        return signIfNeeded(startPathWithOptions(past), past.owner(), head);
+    }
+
+    /// Like `restartPath`, but the new session skips its user's settings.
+    /// @return empty unless the session is a user's editor that Carrel itself starts
+    Optional<String> safeStartPath(Session past, RequestHead head) {
+        boolean isEditor = catalog.definition(past.app())
+                .filter(app -> DeepLink.isEditor(app) && app.attachment().isEmpty())
+                .isPresent();
+        if (!isEditor || past.isJob() || !(past.owner() instanceof UserId)) return Optional.empty();
+        String path = startPathWithOptions(past);
+        return Optional.of(
+                signIfNeeded(path + (path.contains("?") ? "&" : "?") + DeepLink.SAFE + "=1", past.owner(), head));
+    }
+
+    private String signIfNeeded(String path, Owner owner, RequestHead head) {
         boolean isOnPortal = addresses.get().hosts().contains(head.host());
-        return isOnPortal || !(past.owner() instanceof UserId)
-                ? startPathWithOptions(past)
-                : restartLinks().sign(startPathWithOptions(past), past.owner());
+        return isOnPortal || !(owner instanceof UserId) ? path : restartLinks().sign(path, owner);
     }
 
     RestartLinks restartLinks() {

@@ -165,6 +165,7 @@ record SessionUnavailablePages(
                 List.of(),
                 null,
                 portal + "/",
+                null,
                 portal + "/",
                 "",
                 null);

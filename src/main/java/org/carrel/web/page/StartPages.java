@@ -224,7 +224,11 @@ record StartPages(
                             "The link requests an option that is not available to you: {detail}.",
                             Message.from(unknown)));
         }
-        return start(request, entry, key, selection);
+        return start(request, entry, key, selection.withSafe(isSafe(request)));
+    }
+
+    private static boolean isSafe(Request request) {
+        return "1".equals(request.parameters().get(DeepLink.SAFE));
     }
 
     private Answer start(Request request, Entry entry, SessionKey key, Selection selection)
@@ -313,20 +317,22 @@ record StartPages(
 
     private Answer consentPage(Request request, Principal principal, StartTarget target) {
         String csrf = auth.csrf().tokenFor(request.head());
+        String[] kept = isSafe(request) ? new String[] {DeepLink.SAFE + "=1"} : new String[0];
         ConsentFacts facts = new ConsentFacts(
                 responses.title(),
                 target.title(),
                 target.key().app().value(),
                 target.key().name(),
                 csrf,
-                deepLink(request).appendTo(PortalLinks.startPath(target.key())),
+                deepLink(request).appendTo(PortalLinks.startPath(target.key()), kept),
                 responses.me(request, principal));
         return responses.page(request, facts);
     }
 
     private String queueUrl(Request request, SessionKey key, RequestId ticket, Optional<NodeName> on) {
         String kept = DeepLink.TICKET + "=" + ticket
-                + on.map(node -> "&" + DeepLink.ON + "=" + node).orElse("");
+                + on.map(node -> "&" + DeepLink.ON + "=" + node).orElse("")
+                + (isSafe(request) ? "&" + DeepLink.SAFE + "=1" : "");
         return deepLink(request).appendTo(PortalLinks.startPath(key), kept);
     }
 
@@ -417,6 +423,7 @@ record StartPages(
                 resource + "/events",
                 resource,
                 deepLink(request).appendTo(PortalLinks.startPath(session.key())),
+                links.safeStartPath(session, request.head()).orElse(null),
                 links.deepLinkPath(session, request.head()),
                 lookup.appOwners(session),
                 responses.me(request, principal));

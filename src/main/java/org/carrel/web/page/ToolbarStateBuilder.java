@@ -65,6 +65,14 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, SessionActio
                         + (session.state().isLive() || !own
                                 ? PortalLinks.startPath(session.key())
                                 : links.restartPath(session, head)),
+                links.safeStartPath(session, head)
+                        .filter(_ -> own)
+                        .map(portal::concat)
+                        .orElse(null),
+                view.sample(session.id())
+                        .filter(_ -> own)
+                        .flatMap(Sample::safeStart)
+                        .orElse(null),
                 own ? roles(session, head) : List.of(),
                 lookup.sharingRules(session).administrators() && !session.exposesSecrets(),
                 own && session.exposesSecrets(),

@@ -247,6 +247,10 @@ public record SessionResources(
                         409,
                         "impossible",
                         "the session is still running; stop it before you start fresh");
+            case StartResult.Existing _
+            when request.selection().safe() ->
+                ProblemResponses.withCode(
+                        apiCall.head(), 409, "impossible", "the session is still running; stop it before a safe start");
             case StartResult.Existing(var session) -> ApiCall.json(200, info(session, apiCall));
             case StartResult.Full(var shortage, var wait) ->
                 ProblemResponses.retry(apiCall.head(), 503, "full", shortage, wait);
@@ -290,7 +294,8 @@ public record SessionResources(
                 .find(key.app())
                 .map(entry -> new SelectionParser(starts.choices()).parse(apiCall, entry.app(), body.choices()))
                 .orElse(Selection.NONE)
-                .withFresh(Boolean.TRUE.equals(body.fresh()));
+                .withFresh(Boolean.TRUE.equals(body.fresh()))
+                .withSafe(Boolean.TRUE.equals(body.safe()));
         try {
             return new SessionRequest(
                     key,

@@ -248,6 +248,7 @@ class PlacementMessagesTest {
                 null,
                 null,
                 null,
+                null,
                 null);
         List<PlacementCall> looks =
                 calls().filter(PlacementCall.Query.class::isInstance).toList();
@@ -258,6 +259,9 @@ class PlacementMessagesTest {
         PlacementCall fresh = new PlacementCall.Query(
                 ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE.withFresh(true));
         assertThat(problem(PlacementMessages.reply(fresh, older))).isPresent();
+        PlacementCall safe = new PlacementCall.Query(
+                ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE.withSafe(true));
+        assertThat(problem(PlacementMessages.reply(safe, older))).isPresent();
         PlacementCall early = new PlacementCall.Query(
                 ((PlacementCall.Query) looks.getFirst()).query(),
                 Selection.NONE.withUnopenedUntil(Optional.of(Instant.EPOCH)));

@@ -54,6 +54,12 @@ class RemoteSamplesTest {
     }
 
     @Test
+    void other_nodes_learn_of_a_safe_start() {
+        Sample sent = sample(1, new IdleVerdict.Stop(Message.plain("x"))).withSafeStart(Optional.of("~/.Rprofile"));
+        assertThat(transfer(Map.of(ID, sent), Map.of()).get(ID).safeStart()).contains("~/.Rprofile");
+    }
+
+    @Test
     void ignores_samples_of_sessions_that_the_sender_does_not_own() {
         Sample one = sample(1, new IdleVerdict.Stop(Message.plain("x")));
         assertThat(transfer(Map.of(FOREIGN, one), Map.of())).isEmpty();
@@ -73,7 +79,7 @@ class RemoteSamplesTest {
         for (int i = 0; i < 100; i++)
             known = transfer(Map.of(ID, sample(i, new IdleVerdict.Stop(Message.plain("x")))), known);
         assertThat(known.get(ID).cpuHistory()).hasSize(60).endsWith(98.0, 99.0);
-        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null, null);
+        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null, null, null);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of(ID.value(), odd), Map.of(), Set.of(ID)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of("../etc", odd), Map.of(), Set.of(ID)))

@@ -10,6 +10,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.SessionId;
@@ -28,6 +29,12 @@ abstract class KindContract {
     abstract KindDriver driver();
 
     abstract App app();
+
+    @Test
+    void exactly_the_editors_name_their_users_startup_files() {
+        assertThat(driver().startupFiles().isEmpty())
+                .isNotEqualTo(driver().traits().contains(KindTrait.KEEPS_FILES));
+    }
 
     static App app(KindDriver driver, Optional<String> directory, List<String> command) {
         return new App(

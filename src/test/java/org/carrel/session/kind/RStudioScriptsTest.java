@@ -41,17 +41,75 @@ class RStudioScriptsTest {
     void install() throws IOException {
         temporary = Files.createDirectories(home.resolve("tmp/rstudio"));
         saved = Files.createDirectories(home.resolve(SAVED));
-        for (var script : BundledFiles.read("/session/kind/rstudio/", List.of("rsession.sh", "resume.sh", "hooks.R"))
-                .entrySet()) Files.writeString(home.resolve(script.getKey()), script.getValue());
+        for (String script : List.of("rsession.sh", "resume.sh", "swap.sh", "hooks.R")) install("rstudio", script);
+        install("editor", "safe.sh");
         Files.writeString(home.resolve(WorkspaceScript.NAME), WorkspaceScript.TEXT);
         Files.copy(home.resolve("rsession.sh"), temporary.resolve("rsession"));
         Files.writeString(
                 temporary.resolve("environment"),
                 "export HOME=%1$s RSTUDIO_DATA_HOME=%1$s CARREL_RSTUDIO_TMP=%2$s CARREL_RSESSION=Rscript\n"
+                        .concat("export CARREL_SAFE_REPORT=%1$s/safe-start\n")
                         .formatted(home, temporary));
         Files.writeString(
                 Files.createDirectory(saved.resolveSibling("properites")).resolve("running"), "0");
         Files.writeString(saved.resolve("rversion"), "4.2.2");
+    }
+
+    private void install(String folder, String script) throws IOException {
+        for (var file : BundledFiles.read("/session/kind/" + folder + "/", List.of(script))
+                .entrySet()) Files.writeString(home.resolve(file.getKey()), file.getValue());
+    }
+
+    @Test
+    void a_profile_that_quits_leads_to_a_safe_start_and_each_kind_of_start_keeps_its_own_objects() throws Exception {
+        session("x <- 7", SAVE);
+        Files.writeString(home.resolve(".Rprofile"), "q('no')\n");
+        assertThat(session("cat('started')")).isEmpty();
+
+        String saveOther = "x <- 8; dir.create('" + SAVED + "'); " + SAVE;
+        assertThat(output(startR(INITIALIZE, "cat(dir.exists('" + SAVED + "'))", saveOther)))
+                .contains("This is a safe start")
+                .endsWith("FALSE");
+        assertThat(home.resolve("safe-start")).content().endsWith("/.Rprofile");
+
+        Files.delete(home.resolve(".Rprofile"));
+        Files.delete(temporary.resolve("safe"));
+        assertThat(session(RESTORE, INITIALIZE, "cat(x)"))
+                .contains("workspaces/safe/")
+                .endsWith("7");
+    }
+
+    @Test
+    void a_workspace_that_kills_r_is_loaded_only_once() throws Exception {
+        session("thesis <- 'kept'", SAVE);
+        assertThat(startDyingInLoad(SAVED + "/environment").waitFor()).isNotZero();
+
+        assertThat(output(startR(INITIALIZE))).contains("This is a safe start", "did not restore");
+        assertThat(home.resolve("safe-start")).content().contains("/unrestored-");
+        Files.delete(temporary.resolve("safe"));
+        assertThesisCanBeLoaded();
+    }
+
+    @Test
+    void an_rdata_file_that_kills_r_is_named_and_skipped() throws Exception {
+        session("x <- 1", "save.image()");
+        assertThat(startDyingInLoad(home + "/.RData").waitFor()).isNotZero();
+
+        assertThat(output(startR("cat(commandArgs())"))).contains("--r-restore-workspace 0");
+        assertThat(home.resolve("safe-start")).content().endsWith("/.RData");
+        assertThat(home.resolve(".RData")).isNotEmptyFile();
+    }
+
+    @Test
+    void an_r_that_dies_after_its_start_is_restarted_normally() throws Exception {
+        session("x <- 7", SAVE);
+        startR(RESTORE, INITIALIZE, "tools::pskill(Sys.getpid(), 9)").waitFor();
+        assertThat(output(startR(RESTORE, "cat(x)"))).isEqualTo("7");
+    }
+
+    /// R evaluates the argument `envir` only inside `load()`.
+    private Process startDyingInLoad(String file) throws IOException {
+        return startR("load('" + file + "', envir = tools::pskill(Sys.getpid(), 9))");
     }
 
     @Test

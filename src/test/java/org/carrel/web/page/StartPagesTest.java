@@ -130,6 +130,29 @@ class StartPagesTest {
                 .isEqualTo(location);
     }
 
+    @Test
+    void the_waiting_page_offers_a_safe_start_only_for_an_editor() {
+        offerJupyter("lab", Audience.EVERYBODY);
+        ada.send(TestRequest.get("/app/lab").navigation());
+        assertThat(text(ada.visit("/wait/" + onlySession().id())))
+                .contains("\"safeUrl\":\"/app/lab?carrel-safe=1\"");
+        String other = header(ada.send(TestRequest.get("/app/faithful").navigation()), "Location");
+        assertThat(text(ada.visit(other))).doesNotContain("carrel-safe");
+    }
+
+    @Test
+    void a_safe_start_survives_the_consent_page_and_the_queue() {
+        offerJupyter("lab", Audience.EVERYBODY);
+        String link = "/app/lab?carrel-safe=1";
+        assertThat(text(ada.send(TestRequest.get(link).navigation("cross-site"))))
+                .contains("consent.js", link);
+
+        fixture.agent.waiting = new PlacementStage.HolderUnresponsive(List.of(new NodeName("n2")));
+        assertThat(header(ada.send(TestRequest.get(link).navigation()), "Location"))
+                .endsWith("&carrel-safe=1");
+        assertThat(fixture.agent.requests.getLast().selection().safe()).isTrue();
+    }
+
     private void offerJupyter(String name, Audience audience) {
         App app = new App(
                 new AppId(name),

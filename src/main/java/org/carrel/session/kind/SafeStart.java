@@ -1,0 +1,46 @@
+package org.carrel.session.kind;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.launch.WorkspaceScript;
+import org.carrel.session.kind.KindDriver.Plan;
+import org.carrel.session.kind.KindDriver.Site;
+
+/// Starts an editor without its user's settings, on request or after a failed start (docs/adr/0148). Scripts do
+/// the work, because it must happen as the user and where the app runs.
+public final class SafeStart {
+    private static final String SCRIPT = "retry.sh";
+    private static final Map<String, String> FILES =
+            BundledFiles.read("/session/kind/editor/", List.of(SCRIPT, "safe.sh"));
+    private static final String REPORT_FILE = "safe-start";
+
+    private SafeStart() {}
+
+    /// @param startupFiles see `KindDriver.startupFiles`
+    /// @param isRequested whether the first attempt already skips the user's settings
+    public static Plan wrap(Plan plan, Site site, List<String> startupFiles, boolean isRequested) {
+        String socket = site.endpoint() instanceof Endpoint.Unix(var path) ? path : "";
+        List<String> argv = new ArrayList<>(List.of("/bin/sh", site.baseDirectory() + "/" + SCRIPT, socket));
+        argv.addAll(plan.argv());
+        Map<String, String> environment = new HashMap<>(plan.environment());
+        environment.put("CARREL_STARTUP_FILES", String.join(" ", startupFiles));
+        environment.put(
+                "CARREL_SAFE_REPORT", LocalStateFiles.directoryOf(site.endpoint(), site.secret()) + "/" + REPORT_FILE);
+        if (isRequested) environment.put(WorkspaceScript.SAFE_VARIABLE, "1");
+        Map<String, String> files = new HashMap<>(plan.files());
+        files.putAll(FILES);
+        return new Plan(argv, environment, plan.directory(), files, plan.inject(), plan.probe(), plan.port());
+    }
+
+    /// Returns empty unless the session reports a safe start. The value is the file that the user should check,
+    /// or an empty string if the session cannot name one.
+    public static Optional<String> reported(StateFiles files) throws IOException {
+        return Optional.ofNullable(files.read(REPORT_FILE).get(REPORT_FILE))
+                .map(file -> file.replaceAll("\\p{Cntrl}", "?"));
+    }
+}

@@ -1,0 +1,97 @@
+package org.carrel.session.kind;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.session.kind.KindDriver.Plan;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Runs a shell script in place of an editor.
+@Timeout(60)
+class SafeStartTest {
+    @TempDir
+    Path base;
+
+    private Path home;
+
+    @BeforeEach
+    void createHome() throws IOException {
+        home = Files.createDirectories(base.resolve("home/.jupyter")).getParent();
+    }
+
+    @Test
+    void an_editor_that_fails_at_its_start_runs_again_and_the_newest_settings_file_is_named() throws Exception {
+        Files.setLastModifiedTime(Files.createFile(home.resolve(".jupyter/jupyter_config.py")), FileTime.fromMillis(0));
+        Files.createFile(home.resolve(".jupyter/jupyter_notebook_config.json"));
+        String editor = "echo run; test ! -e ${JUPYTER_CONFIG_DIR:-.jupyter}/jupyter_notebook_config.json";
+
+        assertThat(run(editor, false, Map.of())).containsExactly("run", "run", "status 0");
+        assertThat(reported()).contains("~/.jupyter/jupyter_notebook_config.json");
+    }
+
+    @Test
+    void an_editor_that_always_fails_runs_twice() throws Exception {
+        assertThat(run("echo run; exit 3", false, Map.of())).containsExactly("run", "run", "status 3");
+        assertThat(reported()).contains("");
+    }
+
+    /// The cases are a normal exit, a failure after the start, a kill, and a stop during the start.
+    @ParameterizedTest
+    @ValueSource(strings = {"exit 0", ": >../socket; exit 1", "exit 137", "kill $PPID; exit 1"})
+    void other_exits_end_the_session(String exit) throws Exception {
+        assertThat(run("echo run; " + exit, false, Map.of())).containsOnlyOnce("run");
+        assertThat(reported()).isEmpty();
+    }
+
+    @Test
+    void a_safe_start_keeps_what_the_administrator_has_set() throws Exception {
+        Map<String, String> variables =
+                Map.of("R_LIBS_USER", "~/R/%v:/site", "R_PROFILE_USER", "/etc/class.R", "IPYTHONDIR", home + "/own");
+        assertThat(run("printenv R_LIBS_USER R_PROFILE_USER IPYTHONDIR", true, variables))
+                .containsExactly(base + "/tmp/safe/R:/site", "/etc/class.R", base + "/tmp/safe/ipython", "status 0");
+    }
+
+    @Test
+    void terminals_skip_the_users_shell_files() throws Exception {
+        for (String file : List.of(".bash_profile", ".bashrc")) Files.writeString(home.resolve(file), "exit 1\n");
+        assertThat(run("$SHELL -l -i -c 'echo opened'", true, Map.of())).endsWith("opened", "status 0");
+    }
+
+    /// Returns the standard output and the exit status.
+    private List<String> run(String editor, boolean isRequested, Map<String, String> variables) throws Exception {
+        var site = new KindDriver.Site(
+                KindContract.ID, base.toString(), new Endpoint.Unix(base + "/socket"), "/", KindContract.SECRET);
+        Plan script = ScriptSession.plan(List.of("/bin/sh", "-c", editor));
+        Plan plan = SafeStart.wrap(script, site, new JupyterDriver().startupFiles(), isRequested);
+        for (var file : plan.files().entrySet()) Files.writeString(base.resolve(file.getKey()), file.getValue());
+        // An interactive shell must not take over the terminal of whoever runs the tests.
+        ProcessBuilder builder = new ProcessBuilder("setsid", "--wait")
+                .directory(home.toFile())
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.command().addAll(plan.argv());
+        builder.environment().clear();
+        builder.environment().putAll(Map.of("HOME", home.toString(), "PATH", "/usr/bin:/bin"));
+        builder.environment().putAll(plan.environment());
+        builder.environment().putAll(variables);
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return (output + "status " + process.waitFor()).lines().toList();
+    }
+
+    private Optional<String> reported() throws IOException {
+        return SafeStart.reported(new LocalStateFiles(base));
+    }
+}
