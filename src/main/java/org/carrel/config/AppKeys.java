@@ -188,8 +188,8 @@ public final class AppKeys {
                     + " shorter than `idle`.");
     static final Setting<Optional<Duration>> TERMINAL_IDLE = APPS.declare("terminal-idle", durationOrNever())
             .byDefault(IdlePolicy.DEFAULT_TERMINAL_IDLE)
-            .help("How long after the user's last input a terminal command that uses little CPU keeps the"
-                    + " session running, or `never` for no limit. It never shortens `idle`.");
+            .help("How long after the user's last input a terminal command or background job that uses little CPU"
+                    + " keeps the session running, or `never` for no limit. It never shortens `idle`.");
     static final Setting<Optional<Duration>> SLEEP = APPS.declare("sleep", durationOrNever())
             .byDefault(IdlePolicy.DEFAULT_SLEEP_AFTER)
             .help("The idle time after which a session [sleeps](sleep.md), or `never`.");

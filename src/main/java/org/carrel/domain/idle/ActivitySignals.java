@@ -13,7 +13,7 @@ import java.time.Duration;
 ///     not known yet
 /// @param sinceBusy the time since the session was last busy (`IdleDecision.isBusy`), or its age if it has never been
 ///     busy
-/// @param runsTerminalCommand whether a command is running in one of the session's terminals
+/// @param runsTerminalCommand whether a terminal command or one of RStudio's background jobs is running
 public record ActivitySignals(
         Duration age,
         Duration sinceInput,

@@ -32,7 +32,7 @@ public final class IdleDecision {
     /// a page takes much less time.
     static final Duration VISITOR_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final String TERMINAL_COMMAND = "a terminal command is running";
+    private static final String TERMINAL_COMMAND = "a background job or a terminal command is running";
 
     private IdleDecision() {}
 
@@ -143,7 +143,7 @@ public final class IdleDecision {
         if (left.compareTo(warningPeriod(timeout, policy)) > 0) return kept(TERMINAL_COMMAND, now.plus(left), lifeEnds);
         Message reason = Message.of(
                 "idle.with-command",
-                "the session has been idle for {time}, although a terminal command is running",
+                "the session has been idle for {time}, although a background job or a terminal command is running",
                 DurationFormat.message(sinceInput));
         return left.isPositive() ? new Warn(reason.text(), now.plus(left)) : new Stop(reason);
     }

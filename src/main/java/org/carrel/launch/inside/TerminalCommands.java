@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Recognizes the commands that a user has started in a terminal, whichever editor provides it (docs/adr/0087).
+/// Recognizes the commands that a user has started in any editor's terminal, or as background jobs (ADR 87).
 /// Local launchers use this class too. It is in this package because `carrel inside` depends on no other.
 public final class TerminalCommands {
     /// Programs that wait for a command, or help a prompt. A shell that runs a script or a loop has other programs as
@@ -41,6 +41,8 @@ public final class TerminalCommands {
     public interface Member {
         long pid();
 
+        long parent();
+
         /// Returns the program's name, which the kernel truncates to 15 bytes.
         String name();
 
@@ -62,10 +64,13 @@ public final class TerminalCommands {
         if (members.isEmpty()) return false;
         Member app = members.getFirst();
         Set<Long> living = new HashSet<>();
+        Set<Long> rsessions = new HashSet<>();
         for (Member member : members) {
             if (startedBefore(member, app)) app = member;
             if (member.state() != 'Z') living.add(member.pid());
+            if (member.name().equals("rsession")) rsessions.add(member.pid());
         }
+        for (Member member : members) if (isCommand(member) && isRStudioJob(member, rsessions)) return true;
         // The app itself may have been started from a terminal. Each terminal of the user is another Unix session.
         for (Member member : members)
             if (member.session() != app.session()
@@ -87,5 +92,15 @@ public final class TerminalCommands {
     /// own process group, whereas a daemon stays in the first group of its Unix session.
     private static boolean hasOutlivedTerminal(Member member, Set<Long> living) {
         return member.group() != member.session() && !living.contains(member.session());
+    }
+
+    /// RStudio runs a background job or a Knit as an R process with its own process group, in the same Unix
+    /// session (`SessionAsyncRProcess.cpp`). Idle workers do not match: those of `parallel` stay in RStudio's
+    /// group, and those of `callr` start a Unix session.
+    private static boolean isRStudioJob(Member member, Set<Long> rsessions) {
+        return member.name().equals("R")
+                && rsessions.contains(member.parent())
+                && member.group() == member.pid()
+                && member.session() != member.pid();
     }
 }

@@ -73,6 +73,30 @@ class TerminalCommandsTest {
         assertThat(TerminalCommands.anyRunning(List.of(command, app))).isTrue();
     }
 
+    /// The server is process 10, and `rsession` is process 11. Both are in group 10 and in Unix session 10.
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            a background job        | R        | S | 11 | 12 | 10 | true
+            a job that has exited   | R        | Z | 11 | 12 | 10 | false
+            a worker of makeCluster | R        | S | 1  | 10 | 10 | false
+            a worker of mclapply    | rsession | S | 11 | 10 | 10 | false
+            a worker of callr       | R        | S | 11 | 12 | 12 | false
+            a language server       | node     | S | 11 | 12 | 10 | false
+            R in another program    | R        | S | 10 | 12 | 10 | false
+            """)
+    void a_background_job_of_rstudio_counts_but_an_idle_helper_does_not(
+            String what, String name, char state, long parent, long group, long session, boolean counts) {
+        ProcStat server = new ProcStat(10, 'S', 1, 10, 10, 0, 0, 500, "rserver", 0, 1, 0, 0, false);
+        ProcStat r = new ProcStat(11, 'S', 10, 10, 10, 0, 0, 600, "rsession", 0, 1, 0, 0, false);
+        ProcStat child = new ProcStat(12, state, parent, group, session, 0, 0, 700, name, 0, 1, 0, 0, false);
+        assertThat(TerminalCommands.anyRunning(List.of(server, r, child)))
+                .as(what)
+                .isEqualTo(counts);
+        assertThat(TerminalCommands.anyRunning(List.of(child, r)))
+                .as(what + ", with an attached server")
+                .isEqualTo(counts);
+    }
+
     private static String programsInTerminal(SessionLeader leader) throws IOException {
         return SessionProcesses.of(leader, leader.boot()).stream()
                 .filter(it -> it.session() != leader.pid())

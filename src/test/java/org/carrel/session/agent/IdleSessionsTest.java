@@ -82,11 +82,11 @@ class IdleSessionsTest {
             try (Agent agent = bench.open()) {
                 Session session = startWithTerminalCommand(bench, agent);
                 bench.clockOffset.set(Duration.ofHours(24).minusMinutes(4));
-                awaitVerdict(agent, session, "although a terminal command is running");
+                awaitVerdict(agent, session, "although a background job or a terminal command is running");
                 assertThat(agent.current().sample(session.id()).orElseThrow().verdict())
                         .isInstanceOf(IdleVerdict.Warn.class);
                 bench.clockOffset.set(Duration.ofHours(24));
-                assertThat(awaitIdleReason(agent, session)).endsWith("although a terminal command is running");
+                assertThat(awaitIdleReason(agent, session)).endsWith("or a terminal command is running");
             }
         }
     }
