@@ -62,7 +62,7 @@
 
   async function start() {
     state = await read("state");
-    if (state.kind === "vscode") reportInput();
+    if (["vscode", "jupyter"].includes(state.kind)) reportInput();
     words = await messages();
     if (state.apiUrl) import(new URL("web/apidocs.js", base)).then((it) => it.showStableAddress(new URL("..", base).href, state.apiUrl, t("api-key"))).catch(() => {});
     const { loadTemplates, translate } = await import(new URL("web/translate.js", base));
@@ -86,7 +86,7 @@
     await follow();
   }
 
-  /** VS Code's connection is never quiet, so the gateway cannot see whether the user is working. */
+  /** The connections of VS Code and of Jupyter's collaboration are never quiet, so the gateway cannot see input. */
   function reportInput() {
     let reportedAt = -Infinity;
     /** @param {Event} event */

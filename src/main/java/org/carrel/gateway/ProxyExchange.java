@@ -358,7 +358,7 @@ final class ProxyExchange
         caller.upgraded(connection.channel());
         stop();
         Relay relay = asked.upgrade().equals("websocket")
-                ? new WebSocketRelay(switching, connection, held, asked.query(), extended)
+                ? new WebSocketRelay(switching, connection, held, asked.query(), extended, !asked.userActivity())
                 : new RawRelay(switching, connection, held);
         connection.switchToRelay(relay);
         switching.become(relay);

@@ -23,16 +23,24 @@ final class WebSocketRelay extends ByteRelay {
     private final FrameTracker down;
     private final String query;
     private final boolean extended;
+    private final boolean isPoll;
     private long lastReceivedNanos;
     private int pings;
 
     /// @param query the query string of the handshake request
     /// @param extended whether the app accepted a WebSocket extension
+    /// @param isPoll whether the handshake request was a poll, in which case no message is user input
     WebSocketRelay(
-            SwitchingClient connection, UpstreamConnection upstream, HeldLease held, String query, boolean extended) {
+            SwitchingClient connection,
+            UpstreamConnection upstream,
+            HeldLease held,
+            String query,
+            boolean extended,
+            boolean isPoll) {
         super(connection, upstream, held);
         this.query = query;
         this.extended = extended;
+        this.isPoll = isPoll;
         long maxFrameBytes = connection.loop().parts.limits.sizes().frameBytes();
         // A message that an extension has compressed cannot be classified by its first byte.
         this.up = new FrameTracker(
@@ -55,7 +63,7 @@ final class WebSocketRelay extends ByteRelay {
         pings = 0;
         try {
             long data = up.advance(bytes, bytes.readerIndex(), bytes.writerIndex());
-            if (held.open.rules().isWebSocketInput(data)) lease.recordInput(data);
+            if (!isPoll && held.open.rules().isWebSocketInput(data)) lease.recordInput(data);
         } catch (FrameException broken) {
             bytes.release();
             refuse(broken);
@@ -171,12 +179,12 @@ final class WebSocketRelay extends ByteRelay {
 
     @Override
     Talk handoverState() {
-        return new Talk(query, extended, up.state(), down.state());
+        return new Talk(query, extended, up.state(), down.state(), isPoll);
     }
 
     /// Resumes a WebSocket connection that was handed over by the previous gateway process.
     WebSocketRelay(SwitchingClient connection, UpstreamConnection upstream, HeldLease held, Talk talk) {
-        this(connection, upstream, held, talk.query(), talk.extended());
+        this(connection, upstream, held, talk.query(), talk.extended(), talk.poll());
         up.resume(talk.up());
         down.resume(talk.down());
     }

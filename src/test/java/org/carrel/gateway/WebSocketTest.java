@@ -16,12 +16,15 @@ import org.carrel.gateway.support.EchoSocket;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
+import org.carrel.session.kind.JupyterDriver;
 import org.carrel.session.kind.RStudioCookieKeys;
 import org.carrel.session.kind.RStudioDriver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WebSocketTest {
     private EchoSocket echo;
@@ -105,6 +108,26 @@ class WebSocketTest {
                 EchoSocket.read(client.in());
             }
             assertThat(stage.input()).isEqualTo("ax".length());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/api/collaboration/room/JupyterLab:globalAwareness, 0",
+        "/api/collaboration/room/json:notebook:1?sessionId=2, 0",
+        "/api/yjs/json:notebook:thesis.ipynb, 0",
+        "/api/kernels/1/channels, 5",
+        "/terminals/websocket/1, 5"
+    })
+    void messages_to_jupyter_are_input_unless_they_belong_to_collaboration(String path, long bytes) throws IOException {
+        stage.with(ADA_SESSION, "ada", backend.endpoint(), new JupyterDriver().rules(), List.of());
+        try (RawClient client = stage.client()) {
+            client.send(upgrade("Cookie: carrel_user=ada\r\nOrigin: http://" + stage.origin(ADA_SESSION) + "\r\n")
+                    .replace("/websocket/", "/s/" + ADA_SESSION + path));
+            assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 101 ");
+            client.send(text("hello"));
+            EchoSocket.read(client.in());
+            assertThat(stage.input()).isEqualTo(bytes);
         }
     }
 

@@ -54,7 +54,7 @@ public record ProxyRules(
     public record InputMarker(String query, char letter) {}
 
     /// Identifies the requests that a page sends without user activity. A request is a poll if either its path or
-    /// its header matches.
+    /// its header matches. If a poll opens a WebSocket, no message on that WebSocket is user input.
     /// @param paths the polling paths, without the session's prefix. A path that ends with a slash also matches all
     ///     paths below it
     /// @param header the name of a header that marks a poll when it has the given value

@@ -129,7 +129,8 @@ public sealed interface HandoverMessage {
     /// @param extended whether the session accepted an extension
     /// @param up the parser state for frames from the browser
     /// @param down the parser state for frames from the session
-    record Talk(String query, boolean extended, FrameTracker.State up, FrameTracker.State down) {}
+    /// @param poll whether no message is user input. Version 0.17.0 omits this field
+    record Talk(String query, boolean extended, FrameTracker.State up, FrameTracker.State down, boolean poll) {}
 
     /// The user and session of a connection, with enough detail to authorize the connection again.
     /// @param claim a value that lets the new process check whether the user's credential is still valid

@@ -65,8 +65,10 @@ public final class JupyterDriver implements KindDriver {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /// An open JupyterLab page saves its layout about every ten seconds, even if nothing has changed.
-    private static final ProxyRules.Polls POLLS =
-            new ProxyRules.Polls(Set.of("/lab/api/workspaces/"), "Sec-Purpose", "prefetch");
+    /// With `jupyter-collaboration`, it renews its presence every 15 seconds (y-protocols, `awareness.js`).
+    /// Edits use the same WebSockets, so the toolbar reports typing. `/api/yjs/` is the path in JupyterLab 3.
+    private static final ProxyRules.Polls POLLS = new ProxyRules.Polls(
+            Set.of("/lab/api/workspaces/", "/api/collaboration/", "/api/yjs/"), "Sec-Purpose", "prefetch");
 
     private static final String LAB = "jupyter-lab";
     private static final String NOTEBOOK = "jupyter-notebook";

@@ -52,7 +52,7 @@ class HandoverMessageTest {
             new Took(),
             new Busy(List.of(new Use(ADA, 2))),
             new Relayed(ADA, null),
-            new Relayed(ADA, new Talk("/ws?a=é", true, STATE, STATE)));
+            new Relayed(ADA, new Talk("/ws?a=é", true, STATE, STATE, true)));
 
     @Test
     void every_message_survives_a_round_trip() throws IOException {
