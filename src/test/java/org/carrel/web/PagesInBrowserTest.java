@@ -330,6 +330,7 @@ class PagesInBrowserTest {
         assertThat(page.locator(".copy p"))
                 .containsText(
                         "n3 last responded 3 minutes ago. The server n2 has a copy of your files, made 5 minutes ago.");
+        assertThat(page.locator(".copy p")).containsText("R objects and notebook variables");
         page.locator(".copy button").click();
         page.waitForURL("**/away?carrel-elsewhere=1");
         assertThat(portal.unsafeCalls).containsExactly("POST /api/v1/homes/ada/restore sample-token");
@@ -814,6 +815,7 @@ class PagesInBrowserTest {
         await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
         publishState(portal, portal.samples.toolbarState("silent", null));
         assertToolbarAccessible(".veil [data-act=anew]");
+        assertThat(page.locator(".veil")).containsText("R objects and notebook variables");
         publishState(
                 portal, portal.samples.toolbarState("ready", null).replaceFirst("\\{", "{\"version\":\"withdrawn\","));
         assertThat(page.locator(".line")).containsText("This version was withdrawn");
