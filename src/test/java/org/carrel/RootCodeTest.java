@@ -81,6 +81,7 @@ class RootCodeTest {
                         "changed-originals.pl",
                         "collect.pl",
                         "copy.pl",
+                        "editor-state.pl",
                         "files.pl",
                         "workspace.sh");
     }

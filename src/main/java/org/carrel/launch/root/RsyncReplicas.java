@@ -246,6 +246,7 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
                         user,
                         missing);
             replica.run(DELETE_EMPTY_FOLDERS, returned);
+            if (!homes.hasMembers(user)) removeEditorState(replica, returned, home);
             if (HomesDirectory.content(returned) == Content.EMPTY) return Optional.empty();
             Durable.flushTrees(List.of(replica.root()));
             homes.shareWithMembers(user, returned);
@@ -253,6 +254,16 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
             return Optional.of(HomesDirectory.moveInto(existingHome(user), returned, folder));
         } finally {
             replica.delete(returned);
+        }
+    }
+
+    /// A failure is only logged, because it must not keep the user's files from being recovered.
+    private static void removeEditorState(ReplicaDirectory replica, Path returned, Path home)
+            throws InterruptedException {
+        try (UserProgram perl = replica.start(PerlScript.command("editor-state.pl", returned, home), Map.of())) {
+            perl.awaitSuccess("could not sort the recovered files");
+        } catch (IOException failed) {
+            log.warn("could not remove editor state user={} cause=\"{}\"", replica.user(), failed.getMessage());
         }
     }
 

@@ -38,7 +38,7 @@ public interface ReplicaFiles {
             throws IOException, InterruptedException;
 
     /// Receives files from another node into a new folder in the user's home directory. Files that the home already
-    /// has in the same version are skipped.
+    /// has in the same version are skipped, and so is the editors' own state (ADR 150).
     /// @return the name of the new folder, which starts with `folder`, or empty if all files were skipped
     Optional<String> receiveIntoFolder(
             Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)

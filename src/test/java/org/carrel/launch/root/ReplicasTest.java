@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicasTest {
     private static final UserId ADA = new UserId("ada");
     private static final long FAST = 1 << 30;
+    private static final String RSTUDIO = ".local/share/rstudio-apps/rstudio/rstudio/";
     private static final Instant NOW = Instant.parse("2026-01-02T10:00:00Z");
     private static final HomeLabel.Transfer TRANSFER =
             new HomeLabel.Transfer(new NodeName("n1"), NOW, Instant.EPOCH, "");
@@ -219,6 +222,77 @@ class ReplicasTest {
             assertThat(beside).containsExactlyInAnyOrder(there.resolve("from n1/note"), there.resolve("from n1/large"));
         }
         assertThat(there.resolve("from n1/note")).hasContent("written before the machine died");
+    }
+
+    @Test
+    void the_state_of_editors_alone_causes_no_folder() throws Exception {
+        Path there = failOver();
+        for (String state : List.of(
+                ".config/rstudio/rstudio-prefs.json",
+                ".config/rstudio/dictionaries/languages-system/en_US.dic",
+                RSTUDIO + "sessions/active/session-1/properites/running",
+                RSTUDIO + "sessions/active/session-1/suspended-session-data/environment",
+                RSTUDIO + "sources/session-1/C105ED00-contents",
+                "thesis/.Rproj.user/shared/notebooks/paths",
+                "thesis/.Rhistory",
+                "thesis/.ipynb_checkpoints/plots-checkpoint.ipynb",
+                ".jupyter/lab/workspaces/default-37a8.jupyterlab-workspace",
+                ".ipython/profile_default/history.sqlite",
+                ".local/share/code-server/logs/20260102T100000/remoteagent.log",
+                ".bash_history")) write(home.resolve(state), "state");
+        writeDocument(RSTUDIO + "sources/session-1/5A7ED000", "\"path\": \"~/a.R\",\n\"dirty\": false", "saved");
+        writeDocument(RSTUDIO + "sources/session-1/49DA31A8", "\"path\": null,\n\"dirty\": true", "replicated");
+        write(there.resolve(RSTUDIO + "sources/session-2/49DA31A8-contents"), "replicated");
+        assertThat(returned()).isFalse();
+        assertThat(there.resolve("from n1")).doesNotExist();
+    }
+
+    @Test
+    void unsaved_documents_and_workspaces_arrive_once_under_visible_names() throws Exception {
+        Path there = failOver();
+        String untitled = "\"type\": \"r_source\",\n\"dirty\": true,\n\"properties\": {\"tempName\": \"Untitled1\"}";
+        writeDocument(RSTUDIO + "sources/session-1/49DA31A8", untitled, "x <- 1");
+        writeDocument("thesis/.Rproj.user/1/sources/session-1/0BADCAFE", untitled, "x <- 2");
+        writeDocument(RSTUDIO + "sources/per/t/D1271000", "\"path\": \"~/a/model.R\",\n\"dirty\": true", "x <- 3");
+        write(home.resolve(RSTUDIO + "sessions/active/session-1/suspended-session-data/environment"), "R".repeat(99));
+        write(
+                home.resolve(".local/share/code-server/User/Backups/1/vscode-remote/2"),
+                "vscode-remote://host/nowhere/week%201.py {\"typeId\":\"\"}\nx = 4");
+        write(home.resolve(".Rprofile"), "options(digits = 3)");
+        // The name that the receiver gives has a date, by which later recoveries find the folder.
+        Receiving<Optional<String>> recovery =
+                (files, from, to) -> files.receiveIntoFolder(ADA, "from n1 2026-01-02 10.00", FAST, from, to);
+
+        Path folder = there.resolve(between(recovery).orElseThrow());
+        assertThat(folder.toFile().list())
+                .containsExactlyInAnyOrder(
+                        ".Rprofile",
+                        "saved R workspace.RData",
+                        "unsaved Untitled1.R",
+                        "unsaved 2 Untitled1.R",
+                        "unsaved model.R",
+                        "unsaved week 1.py");
+        assertThat(folder.resolve("unsaved model.R")).hasContent("x <- 3");
+        assertThat(folder.resolve("unsaved week 1.py")).hasContent("x = 4");
+        assertThat(between(recovery)).isEmpty();
+    }
+
+    /// Returns the home that the replica has become.
+    private Path failOver() throws Exception {
+        Files.writeString(home.resolve("note"), "replicated");
+        copy();
+        n2.replicas().restore(ADA);
+        return n2.home(ADA);
+    }
+
+    private void writeDocument(String id, String properties, String text) throws IOException {
+        write(home.resolve(id), "{\n" + properties + "\n}");
+        write(home.resolve(id + "-contents"), text);
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
     }
 
     @Test
