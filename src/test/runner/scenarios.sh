@@ -283,6 +283,8 @@ scenario_editors() {
     need_packages python3-jupyter-server python3-aiohttp
     need_conda previews jupyterlab jupyter-server-proxy dash streamlit distributed bokeh
     with_editors junit EditorPreviewsTest "previews=$CACHE/previews" || return
+    need_conda jupyter-collaboration jupyterlab jupyter-collaboration
+    with_editors junit UsersWorkTest "collaborative=$CACHE/jupyter-collaboration/bin/jupyter-lab" || return
     # A content host needs a server without a wildcard domain.
     case $parameters in *' -Dcarrel.origin='*) ;; *) with_editors junit EditorContractTest origin=content ;; esac
 }
