@@ -15,6 +15,7 @@ import org.carrel.base.file.FileModes;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
@@ -31,6 +32,7 @@ public final class Auth {
     private final OriginHandover handOver;
     private final FrameSignIn frames;
     private final PortalCookie portal;
+    private final OriginCookie origins;
     private final VisitorCookie visitors;
 
     private final InMemoryHandoverCodes codes;
@@ -69,7 +71,7 @@ public final class Auth {
         groupInvitations = new GroupInvitations(store, clock);
         codes = new InMemoryHandoverCodes(clock);
         portal = new PortalCookie(signer, clock);
-        OriginCookie origins = new OriginCookie(signer, clock);
+        origins = new OriginCookie(signer, clock);
         visitors = new VisitorCookie(signer, clock);
         FrameCookie framed = new FrameCookie(signer, clock);
         identities = new RequestAuthenticator(
@@ -166,6 +168,14 @@ public final class Auth {
         return visitors.issue(head);
     }
 
+    /// Renews the cookie that signs the user in to a session on this origin, if the cookie has passed half of its
+    /// lifetime. The cookies of frames and visitors are never renewed.
+    public Optional<Header> renewCookie(RequestHead head, Origin origin) {
+        return origin.isOnPortalsHost()
+                ? renewCookie(head)
+                : identities.renewableOriginCookie(head, origin).flatMap(it -> origins.renew(it, head));
+    }
+
     /// Returns a renewed portal cookie if the request's cookie has passed half of its lifetime.
     public Optional<Header> renewCookie(RequestHead head) {
         return identities
@@ -176,7 +186,7 @@ public final class Auth {
     /// Ends the request's sign-in on the portal and on the web origins of all sessions and services. The sign-out
     /// takes effect on this node immediately, and on other nodes after replication.
     public void signOut(RequestHead head) throws IOException {
-        identities.signInId(head).ifPresent(revocations::revoke);
+        identities.signInIdToRevoke(head).ifPresent(revocations::revoke);
     }
 
     /// Ends all sign-ins of the user. If the user made this request, the request's own sign-in stays valid.

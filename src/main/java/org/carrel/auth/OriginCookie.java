@@ -9,8 +9,8 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Visitor;
 
-/// The cookie that authenticates a user on the web origin of one session or service. The cookie is valid for at most 12
-/// hours, and only while the user's portal sign-in lasts.
+/// The cookie that authenticates a user on the web origin of one session or service. The cookie is valid for 12
+/// hours, and only while the user's portal sign-in lasts. Input in an editor renews the cookie (ADR 151).
 ///
 /// A session's cookie is bound to the session ID, which is never reused. The cookie therefore becomes useless when the
 /// session ends. The content host has one cookie for all editors, so a new user replaces the previous one.
@@ -42,6 +42,13 @@ final class OriginCookie {
         Duration life = Duration.between(now, expires);
         boolean framedUser = AuthCookies.isFrame(head) && !(portal.user() instanceof Visitor);
         return AuthCookies.setInFrames(head, framedUser ? AuthCookies.FRAME : AuthCookies.SESSION, signed, life);
+    }
+
+    /// Returns a renewed cookie for the same sign-in if the current cookie has passed half of its lifetime.
+    Optional<Header> renew(SignedIn current, RequestHead head) {
+        return PortalCookie.isRenewalDue(current, clock.instant())
+                ? Optional.of(write(current, current.audience(), head))
+                : Optional.empty();
     }
 
     Optional<SignedIn> read(String value, Origin target, RequestHead head) {

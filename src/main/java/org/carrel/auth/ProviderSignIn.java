@@ -228,7 +228,7 @@ public final class ProviderSignIn {
                         .filter(it ->
                                 ProviderSession.markOf(it.signedIn().login()).equals(mark))
                         .isPresent()) return cookies;
-        if (before.isPresent()) revocations.revoke(before.get().signedIn().login());
+        identities.signInIdToRevoke(head).ifPresent(revocations::revoke);
         cookies.add(portal.issue(account, signInId, head.scheme()));
         return cookies;
     }

@@ -117,6 +117,18 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
         return AuthCookies.find(head, AuthCookies.PORTAL).one().flatMap(portal::read);
     }
 
+    /// Returns the content of the valid cookie of a session's host, if that cookie may be renewed. A sign-in
+    /// through a proxy needs the proxy's headers, because only the proxy knows whether the user still has access.
+    Optional<SignedIn> renewableOriginCookie(RequestHead head, Origin origin) {
+        boolean hasProxyIdentity = proxies.of(head).isPresent();
+        return AuthCookies.find(head, AuthCookies.SESSION)
+                .one()
+                .flatMap(value -> origins.read(value, origin, head))
+                .filter(it -> verify(it, head).isPresent())
+                .filter(it -> hasProxyIdentity
+                        || ProviderSession.proxyMarkOf(it.login()).isEmpty());
+    }
+
     /// For a sign-in through an authenticating proxy, checks that the proxy still reports the same identity.
     /// Another user may since have signed in to the proxy with this browser.
     ///
@@ -292,5 +304,15 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
     /// Returns the ID of the request's sign-in, if the request has a valid portal cookie.
     Optional<String> signInId(RequestHead head) {
         return verifyPortalCookie(head).map(it -> it.signedIn().login());
+    }
+
+    /// Returns the ID of the sign-in that a sign-out in this browser must end, even if the portal cookie has
+    /// expired.
+    Optional<String> signInIdToRevoke(RequestHead head) {
+        return AuthCookies.find(head, AuthCookies.PORTAL)
+                .one()
+                .flatMap(portal::readEvenIfExpired)
+                .filter(it -> portal.isWithinMaxAge(it) && verify(it, head).isPresent())
+                .map(SignedIn::login);
     }
 }

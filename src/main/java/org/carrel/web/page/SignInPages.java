@@ -160,7 +160,9 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     }
 
     /// Shows a page that asks the user to confirm the sign-out. A GET request must not sign the user out by itself.
-    Answer offerSignOut(Request request) {
+    /// The exception is an expired portal cookie, with which the user cannot confirm anything.
+    Answer offerSignOut(Request request) throws IOException {
+        if (request.principal().isEmpty() && Navigation.wantsPage(request.head())) auth.signOut(request.head());
         return request.principal()
                 .<Answer>map(principal ->
                         responses.page(request, new SignOutFacts(responses.title(), responses.me(request, principal))))
@@ -188,6 +190,9 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
                         user,
                         request.head().id());
             });
+        } else if (request.principal().isEmpty()) {
+            // The portal cookie may have expired while an editor still uses its sign-in.
+            auth.signOut(request.head());
         }
         Optional<URI> target =
                 providers.signOutUrl(request.head()).or(() -> auth.proxySignIn().signOutUrl(request.head()));

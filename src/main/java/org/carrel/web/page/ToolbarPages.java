@@ -215,6 +215,7 @@ record ToolbarPages(
     }
 
     /// Records input that the gateway cannot recognize in the app's traffic. A participant's input counts too.
+    /// Only input renews the cookie, so an unattended page is still signed out (ADR 151).
     private Answer recordInput(Request request, Destination.SessionResource destination, Principal principal)
             throws InterruptedException {
         var access = new AccessRequest(destination.id(), principal, AccessRequest.Traffic.HTTP);
@@ -222,7 +223,9 @@ record ToolbarPages(
         try (var lease = open.lease()) {
             lease.recordInput(1);
         }
-        return Answer.empty(204);
+        return SignInPages.withHeaders(
+                Answer.empty(204),
+                auth.renewCookie(request.head(), destination.origin()).stream().toList());
     }
 
     private Answer.Whole stateOf(Session session, Request request, Owner principal) {

@@ -103,6 +103,7 @@ public final class PortalPagesFixture implements AutoCloseable {
     Optional<URI> proxySignOut = Optional.empty();
     public final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
     volatile Machines machines = Machines.NONE;
+    volatile Admission admission = _ -> new Verdict.Absent();
     public final FakePools pools = new FakePools("rstudio", 1, 1, Optional.empty());
     volatile Addresses addresses;
     private static final AppId SITE = new AppId("site");
@@ -177,8 +178,7 @@ public final class PortalPagesFixture implements AutoCloseable {
                 agent.users.statuses,
                 CourseAccess.NONE,
                 Documents.NONE);
-        SessionActions actions =
-                new SessionActions(agent, agent, agent, _ -> new Admission.Verdict.Absent(), audited::add);
+        SessionActions actions = new SessionActions(agent, agent, agent, it -> admission.admit(it), audited::add);
         return new PortalPages(
                 responses,
                 links,

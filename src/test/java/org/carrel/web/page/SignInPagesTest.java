@@ -65,7 +65,7 @@ class SignInPagesTest {
     void the_portal_cookie_is_host_only_and_http_only() {
         assertThat(header(browser.signIn("ada"), "Set-Cookie"))
                 .startsWith("carrel_portal=")
-                .contains("; Path=/; Max-Age=43200; HttpOnly; SameSite=Lax")
+                .contains("; Path=/; Max-Age=604800; HttpOnly; SameSite=Lax")
                 .doesNotContain("Domain");
     }
 
