@@ -50,7 +50,7 @@ function show(word, what) {
   if (has(`notice.${word}.text`)) sentence.textContent = t(`notice.${word}.text`);
   else sentence.replaceChildren(...(word === "impossible" ? obstacle(what, appTitle) : [said(what, appTitle)]));
   if (waits && word === "home-away") offerCopy(copy, waits.user, elsewhere());
-  place.textContent = appTitle ? "" : String(status ?? "");
+  place.textContent = appTitle || status === 200 ? "" : String(status ?? "");
 }
 
 /** The one that was to be started. */

@@ -55,7 +55,10 @@ final class ReplicaAttempts {
                 unresponsive.busy() ? interruptedError("") : unavailableError();
             case ProxyFailure.ConnectionClosed(var detail) -> interruptedError(" " + detail);
             case ProxyFailure.InvalidResponse(var detail) -> interruptedError(" " + detail);
-            case ProxyFailure.Unauthenticated _, ProxyFailure.SigningOut _, ProxyFailure.Refused _ -> reason;
+            case ProxyFailure.Unauthenticated _,
+                    ProxyFailure.SigningOut _,
+                    ProxyFailure.SignedInAgain _,
+                    ProxyFailure.Refused _ -> reason;
         };
     }
 

@@ -18,6 +18,9 @@ import org.carrel.session.access.Admission.ProxyFailure;
 /// then starts a `ProxyExchange`. If either step fails, the proxy retries the request or shows an error page. Each
 /// event loop has its own proxy.
 final class ReverseProxy implements PendingAdmission.Caller {
+    /// The query of the toolbar's sign-in link (`bar.js`).
+    private static final String SIGNED_IN_QUERY = "carrel-signed-in";
+
     private final Leases leases;
 
     ReverseProxy(Leases leases) {
@@ -42,6 +45,8 @@ final class ReverseProxy implements PendingAdmission.Caller {
         if (!target.destination().ownOrigin() && !rules.allowsJoiningInPathMode() && isParticipant(client, target))
             sendErrorPage(client, request, target, new ProxyFailure.Refused(403, SharingAnswer.NEEDS_OWN_ORIGIN));
         else if (otherHost.isPresent()) ResponseEncoder.reply(client, request, redirectTo(otherHost.get(), request));
+        else if (isSignInLink(target, request, rules))
+            sendErrorPage(client, request, target, new ProxyFailure.SignedInAgain());
         // A service needs no redirect, because it was started with the path under which it is served.
         else if (keepsPrefix
                 && target.destination().prefix().isEmpty()
@@ -87,6 +92,15 @@ final class ReverseProxy implements PendingAdmission.Caller {
         return session != null
                 && session.owner() instanceof UserId owner
                 && !owner.equals(target.lease().by().principal().user());
+    }
+
+    /// Recognizes the links that a signed-out page opens in a new tab: the toolbar's and the app's own. RStudio
+    /// adds a query when it has rejected Carrel's credential, and a new sign-in does not fix that.
+    private static boolean isSignInLink(RoutingDecision.Proxy target, RawRequest request, ProxyRules rules) {
+        if (target.isShared() || !request.isMethod("GET")) return false;
+        return request.query().isEmpty()
+                ? rules.isSignIn(target.destination().stripPrefix(request.path()))
+                : request.query().equals(SIGNED_IN_QUERY);
     }
 
     private static boolean isSignOut(RoutingDecision.Proxy target, RawRequest request, String path) {

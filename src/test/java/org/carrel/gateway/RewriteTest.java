@@ -375,6 +375,21 @@ class RewriteTest {
                 .isOne();
     }
 
+    @Test
+    void a_sign_in_link_of_an_open_page_does_not_load_the_app_a_second_time() throws IOException {
+        signedOn();
+        own("/auth-sign-in", "");
+        own("/?carrel-signed-in", "");
+        path("GET /s/" + ADA_SESSION + "/auth-sign-in", "");
+        assertThat(stage.failedRequests())
+                .extracting(GatewayFixture.FailedRequest::reason)
+                .hasSize(3)
+                .containsOnly(new ProxyFailure.SignedInAgain());
+        assertThat(backend.connections()).isZero();
+        own("/auth-sign-in?appUri=%2F", "");
+        assertThat(backend.connections()).as("the app has rejected the credential").isOne();
+    }
+
     private void post(String path, String lines) throws IOException {
         assertThat(asked(path, lines).status()).isEqualTo(200);
     }

@@ -93,6 +93,10 @@ public interface Admission {
         /// Carrel would immediately sign the user in to the app again.
         record SigningOut() implements ProxyFailure {}
 
+        /// The user has signed in again in a second tab. Loading the app there could disconnect the first tab,
+        /// which may have unsaved text.
+        record SignedInAgain() implements ProxyFailure {}
+
         /// The request was refused because it is cross-site, comes from the wrong web origin, or exceeds a
         /// limit.
         record Refused(int status, Message reason) implements ProxyFailure {}

@@ -218,6 +218,7 @@ record FramePages(
                             ProxyFailure.ConnectionClosed _,
                             ProxyFailure.InvalidResponse _,
                             ProxyFailure.SigningOut _,
+                            ProxyFailure.SignedInAgain _,
                             ProxyFailure.Refused _ -> page(head, app, 503, model.apply("hindered"));
                 });
     }

@@ -87,6 +87,17 @@ record SessionUnavailablePages(
                                 description));
             case ProxyFailure.SigningOut() ->
                 PageWriter.redirect(303, portalOrigin(request, destination) + "/sign-out");
+            case ProxyFailure.SignedInAgain() ->
+                responses.notice(
+                        request,
+                        200,
+                        "signed-in",
+                        "You are signed in again",
+                        Message.of(
+                                "handover.return",
+                                "Close this tab and return to your editor's tab, which reconnects automatically."),
+                        portalOrigin(request, destination) + "/",
+                        destination.staticBasePath());
             case ProxyFailure.Refused(var status, var reason) ->
                 error(request, destination, status, "refused", "The request was refused", reason);
         };

@@ -298,6 +298,7 @@ final class VisitorPages {
                     Verdict.Booting _,
                     ProxyFailure.InvalidResponse _,
                     ProxyFailure.SigningOut _,
+                    ProxyFailure.SignedInAgain _,
                     ProxyFailure.Refused _ -> Optional.empty();
         };
     }

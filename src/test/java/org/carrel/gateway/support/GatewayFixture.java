@@ -490,6 +490,7 @@ public final class GatewayFixture implements AutoCloseable {
                         ProxyFailure.ConnectionClosed _,
                         ProxyFailure.InvalidResponse _ -> 502;
                 case ProxyFailure.SigningOut out -> 303;
+                case ProxyFailure.SignedInAgain _ -> 200;
                 case ProxyFailure.Refused refused -> refused.status();
             };
             return Answer.text(status, "instead\n");

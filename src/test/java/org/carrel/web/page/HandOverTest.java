@@ -355,6 +355,15 @@ class HandOverTest {
     }
 
     @Test
+    void a_second_tab_sends_the_user_back_to_the_first_tab() throws InterruptedException {
+        Destination.InSession place = new Destination.InSession(session.id(), "", true);
+        Answer.Whole page = (Answer.Whole)
+                fixture.pages.proxyError(at("/").as("ada").navigation(), place, new ProxyFailure.SignedInAgain());
+        assertThat(page.status()).isEqualTo(200);
+        assertThat(text(page)).contains("Close this tab and return", "/.carrel/web/");
+    }
+
+    @Test
     void a_background_handover_does_not_leave_the_open_page() {
         assertThat(ada.visit(backgroundHandoverUrl(ada, "ada")).status()).isEqualTo(204);
         assertThat(text(ada.send(at("/").fetch()))).isEqualTo(PortalPagesFixture.FORWARDED);
