@@ -12,6 +12,7 @@
   const UNSEEN_MS = 300; // a cut that is mended by then is nobody's business
   const AGAIN_MS = 3000;
   const INPUT_REPORT_MS = 5000;
+  const INPUT_TIMEOUT_MS = 10000;
   const NEW_END_MS = 30000; // a machine works it out when it next looks at its sessions
   const FRAMED = window.top !== window; // it signs in by itself, and can't show the portal
   const NEW_TAB = { target: "_blank", rel: "noopener" };
@@ -24,6 +25,8 @@
   let awaited = false; // its user's next sign-in
   let byButton = FRAMED; // no other sign-in reaches this page
   let wasCut = false;
+  let hasTyped = false; // The editor may have text that exists only in this page.
+  let isRechecking = false;
   let error = ""; // by which the app ended this page, in its own words
   let cut; // a timer
   let asking = false;
@@ -62,7 +65,7 @@
 
   async function start() {
     state = await read("state");
-    if (["vscode", "jupyter"].includes(state.kind)) reportInput();
+    if (isEditor()) reportInput();
     words = await messages();
     if (state.apiUrl) import(new URL("web/apidocs.js", base)).then((it) => it.showStableAddress(new URL("..", base).href, state.apiUrl, t("api-key"))).catch(() => {});
     const { loadTemplates, translate } = await import(new URL("web/translate.js", base));
@@ -86,16 +89,51 @@
     await follow();
   }
 
-  /** The connections of VS Code and of Jupyter's collaboration are never quiet, so the gateway cannot see input. */
+  function isEditor() {
+    return ["jupyter", "rstudio", "vscode"].includes(state.kind);
+  }
+
+  /** The gateway cannot see typing. A report also renews the cookie, and shows whether the editor can save (ADR 151). */
   function reportInput() {
     let reportedAt = -Infinity;
     /** @param {Event} event */
-    function report({ isTrusted, timeStamp }) {
-      if (!isTrusted || timeStamp - reportedAt < INPUT_REPORT_MS) return;
+    function report({ isTrusted, timeStamp, type, target }) {
+      if (!isTrusted) return;
+      if (!hasTyped && target !== host && ["keydown", "input"].includes(type)) {
+        hasTyped = true;
+        if (host.isConnected && outage()) render();
+      }
+      if (hasEnded() || lost === "signed-out" || timeStamp - reportedAt < INPUT_REPORT_MS) return;
       reportedAt = timeStamp;
-      post("input").catch(() => {}); // The next input is reported again.
+      sendInput();
     }
     for (const name of ["keydown", "input", "pointerdown", "wheel"]) addEventListener(name, report, { capture: true, passive: true });
+    addEventListener("offline", recheck);
+  }
+
+  async function sendInput() {
+    const timeout = setTimeout(() => host.isConnected && disconnected(), INPUT_TIMEOUT_MS);
+    const isSent = await post("input").then(() => true, () => false);
+    clearTimeout(timeout);
+    if (!isSent || lost) await recheck();
+  }
+
+  /** The event stream can look open long after the network or the cookie has gone, so this asks until it has a response. */
+  async function recheck() {
+    if (isRechecking || !host.isConnected) return;
+    isRechecking = true;
+    do {
+      const before = state;
+      const news = await present();
+      if (!news) disconnected();
+      else if (state === before) found(news);
+      if (lost === "reconnecting") await new Promise((settle) => setTimeout(settle, AGAIN_MS));
+    } while (lost === "reconnecting" && !hasEnded());
+    isRechecking = false;
+  }
+
+  function disconnected() {
+    if (!hasEnded() && !lost) lose("reconnecting");
   }
 
   /** How the page's own connection stands (link.js), which outlives the ones that carry it. */
@@ -163,9 +201,9 @@
   async function follow() {
     const stream = await import(new URL("web/stream.js", base));
     const leave = stream.follow(new URL("events", base), {
-      state: heard,
+      state: (news) => (lost === "signed-out" ? look() : heard(news)), // An open stream needs no cookie.
       open: () => !isOver() && look(),
-      lost: () => hasEnded() || lost || lose("reconnecting"),
+      lost: disconnected,
       refused: () => awaited || look(),
     }, state.user);
     function heard(news) {
@@ -209,10 +247,12 @@
     if (isOver() && news.state !== "ended" && news.state !== "left") return;
     if (!lost && JSON.stringify(news) === JSON.stringify(state)) return;
     if (news.silentSince && !state.silentSince) looking = false;
+    const wasLost = !!lost;
     lost = "";
     state = news;
     dialog?.update(state);
-    if (!tellNewEnd()) render();
+    if (wasLost && hasTyped && !outage()) tell(t("save-now"));
+    else if (!tellNewEnd()) render();
   }
 
   function hasEnded() {
@@ -344,7 +384,7 @@
   }
 
   function pill() {
-    const folded = remembered("carrel.bar.folded") && !near() && !asking && !lost && !silent() && outdated() !== "withdrawn";
+    const folded = remembered("carrel.bar.folded") && !near() && !asking && !outage() && outdated() !== "withdrawn";
     const title = state.name === "default" ? state.appTitle : `${state.appTitle} · ${state.name}`;
     const name = state.owner ? `${state.names?.[state.owner] ?? state.owner}: ${title}` : title;
     const bar = element("div", {
@@ -368,7 +408,8 @@
       element("span", { class: `name ${lost || silent() ? "lost" : state.state}`, title: name }, name),
       element("span", { class: "line", role: "status" }, line()),
     );
-    if (silent()) bar.append(element("a", { class: "keep", href: state.startUrl, "data-act": "anew" }, t("anew")));
+    if (silent()) bar.append(element("a", { class: "keep", href: state.startUrl, "data-act": "anew", ...restartTarget() }, t("anew")));
+    else if (lost === "signed-out" && !FRAMED) bar.append(element("a", { class: "keep", href: signInUrl(), "data-act": "sign-in", ...NEW_TAB }, t("sign-in")));
     else if (isOver()) bar.append(button("reload", "keep", () => location.reload()));
     if (near() && !state.stopsAnyway) bar.append(button("keep", "keep", keep));
     if (state.state === "ready" && !silent() && !state.owner) {
@@ -399,9 +440,15 @@
     }
   }
 
-  function line() {
+  /** Returns why the page cannot reach its session, or an empty string. */
+  function outage() {
     if (silent()) return t("silent", { time: timeOfDay(state.silentSince) });
     if (lost) return t(lost);
+    return hasTyped && hasEnded() ? t("ended") : "";
+  }
+
+  function line() {
+    if (outage()) return hasTyped ? `${t("not-saving")} · ${outage()}` : outage();
     if (said) return said;
     if (state.state === "draining") return t("stopping");
     if (keptFrom) return t("kept");
@@ -449,16 +496,26 @@
   /** What stands in front of a page that nobody can work in: the card's title, why, and its first way out. */
   function veiled() {
     if (hasEnded()) {
-      if (remembered("carrel.bar.look")) return null;
+      if (remembered("carrel.bar.look") === state.session) return null; // Later sessions may share this origin.
       if (state.state === "left") return { title: "left", why: t("left-why", state), lang: host.lang };
       return state.owner ? { ...ended(), act: "" } : ended(); // only its owner can start it again
     }
     if (silent() && !looking)
-      return { title: "silent", values: { time: timeOfDay(state.silentSince) }, why: t("silent-why"), lang: host.lang, act: state.owner ? "" : "anew" };
+      return { title: "silent", values: { time: timeOfDay(state.silentSince) }, why: t("silent-why"), lang: host.lang, act: state.owner ? "" : "anew", to: restartTarget() };
     if (isOver() && error && !looking)
       return { title: "error", why: error, lang: "", ways: [button("reload", "keep", () => location.reload()), button("copy", "", copyError)] };
     if (lost !== "signed-out" || looking) return null;
-    return { title: "signed-out", why: byButton ? t("signed-out-button") : t("signed-out-why"), lang: host.lang, act: "sign-in", to: FRAMED ? {} : NEW_TAB };
+    return { title: "signed-out", why: byButton ? t("signed-out-button") : t("signed-out-why"), lang: host.lang, act: "sign-in", href: signInUrl(), to: FRAMED ? {} : NEW_TAB };
+  }
+
+  /** A second editor could take the session from this page, so an editor's link does not load one (ReverseProxy.java). */
+  function signInUrl() {
+    return isEditor() && !FRAMED && !state.visitor ? new URL("../?carrel-signed-in", base).href : state.startUrl;
+  }
+
+  /** A page in which the user has typed stays open, so that its text can be copied. */
+  function restartTarget() {
+    return hasTyped && !FRAMED ? NEW_TAB : {};
   }
 
   async function copyError({ target }) {
@@ -475,20 +532,21 @@
   function ended() {
     const { reason = "" } = state;
     const why = inWords(state.reasonMessage);
-    return { title: "ended", why: `${why ?? reason} ${workspace()}`.trim(), lang: why ? host.lang : "en", act: "again", to: {} };
+    return { title: "ended", why: `${why ?? reason} ${workspace()}`.trim(), lang: why ? host.lang : "en", act: "again", to: restartTarget() };
   }
 
-  function veil({ title, values, why, lang, act, to = {}, ways = [] }) {
+  function veil({ title, values, why, lang, act, href = state.startUrl, to = {}, ways = [] }) {
     const card = element(
       "div",
-      { class: "card", role: "alertdialog", "aria-modal": "true", tabindex: "-1", "aria-labelledby": "title", "aria-describedby": "why" },
+      { class: "card", role: "alertdialog", "aria-modal": "true", tabindex: "-1", "aria-labelledby": "title", "aria-describedby": hasTyped ? "why unsaved" : "why" },
       element("h2", { id: "title" }, t(title, values)),
       element("p", { id: "why", lang }, why),
+      ...(hasTyped ? [element("p", { id: "unsaved" }, t(hasEnded() ? "unsaved-ended" : "unsaved"))] : []),
       element(
         "p",
         { class: "acts" },
         ...ways,
-        ...(act ? [element("a", { class: "keep", href: state.startUrl, "data-act": act, ...to }, t(act))] : []),
+        ...(act ? [element("a", { class: "keep", href, "data-act": act, ...to }, t(act))] : []),
         ...(state.visitor ? [] : [element("a", { href: state.portalUrl, "data-act": "portal", ...(FRAMED ? NEW_TAB : to) }, t("portal"))]),
         button("look", "", look),
       ),
@@ -498,7 +556,7 @@
 
   function look() {
     looking = true;
-    if (hasEnded()) remember("carrel.bar.look", "yes", sessionStorage);
+    if (hasEnded()) remember("carrel.bar.look", state.session, sessionStorage);
     render();
   }
 

@@ -808,6 +808,64 @@ class PagesInBrowserTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"jupyter", "rstudio", "vscode"})
+    void typing_in_an_editor_reveals_a_lost_connection_that_the_event_stream_has_not_noticed(String kind) {
+        openEditor(kind);
+        refuseToolbarRequests(502);
+        page.keyboard().press("x");
+        assertThat(page.locator(".line")).hasText("Changes are not being saved · Reconnecting…");
+
+        page.unrouteAll();
+        page.getByText("Connected again. Save your work").waitFor();
+    }
+
+    @Test
+    void a_signed_out_editor_offers_a_sign_in_that_loads_no_second_editor() {
+        openEditor("rstudio");
+        refuseToolbarRequests(401);
+        page.keyboard().press("x");
+        assertThat(page.locator("#unsaved")).containsText("Keep this tab open");
+        assertThat(page.locator("[data-act=sign-in]")).hasAttribute("href", portal.url(SESSION) + "?carrel-signed-in");
+
+        page.locator("[data-act=look]").click();
+        assertThat(page.locator(".line")).containsText("Changes are not being saved");
+        assertThat(page.locator(".bar [data-act=sign-in]")).isVisible();
+    }
+
+    @Test
+    void an_ended_editor_keeps_its_page_and_the_next_session_in_the_tab_warns_again() {
+        openEditor("jupyter");
+        page.keyboard().press("x");
+        await(() -> !portal.unsafeCalls.isEmpty());
+        publishState(portal, portal.toolbarState.replace("\"ready\"", "\"ended\""));
+        assertThat(page.locator("#unsaved")).containsText("To copy them");
+        assertThat(page.locator("[data-act=again]")).hasAttribute("target", "_blank");
+        page.locator("[data-act=look]").click();
+        assertThat(page.locator(".line")).hasText("Changes are not being saved · This session has ended");
+
+        portal.toolbarState = portal.toolbarState.replace("a".repeat(16), "b".repeat(16));
+        page.reload();
+        assertThat(page.locator(".veil")).isVisible();
+    }
+
+    private void openEditor(String kind) {
+        page.addInitScript(RECORD_TOOLBAR);
+        portal.toolbarState =
+                portal.samples.toolbarState("ready", null).replaceFirst("\\{", "{\"kind\":\"" + kind + "\",");
+        page.navigate(portal.url(SESSION));
+        await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
+    }
+
+    /// The status is in a header, because the browser would log a real error status.
+    private void refuseToolbarRequests(int status) {
+        page.route(
+                Pattern.compile("/\\.carrel/(input|state)$"),
+                asked -> asked.fulfill(new Route.FulfillOptions()
+                        .setHeaders(Map.of("X-Carrel-Status", Integer.toString(status)))
+                        .setBody("{}")));
+    }
+
     @Test
     void the_toolbar_reports_a_withdrawn_version_and_covers_the_page_while_its_node_is_down() throws IOException {
         page.addInitScript(RECORD_TOOLBAR);
