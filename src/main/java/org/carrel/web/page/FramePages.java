@@ -176,9 +176,12 @@ record FramePages(
         if (app.isEmpty() || request.parameters().containsKey("service")) return newWindowPage(head, "/", "/web");
         Optional<Principal> owner = user(head, app.get())
                 .filter(principal -> AccessPolicy.owns(principal.user(), session.orElseThrow(), lookup.users()));
-        return owner.isPresent()
-                ? handOver.authorize(request, owner.get())
-                : PageWriter.redirect(302, APP + app.get().id());
+        if (owner.isPresent()) return handOver.authorize(request, owner.get());
+        if (!Navigation.isCrossOrigin(head)) return PageWriter.redirect(302, APP + app.get().id());
+        // Safari 26.2 omits partitioned cookies after redirects across sites (WebKit bug 306194). The user would get
+        // the sign-in button again and again, so a page of the portal repeats the request once.
+        PageModel retry = model(app.get(), "entering").withRefresh(Navigation.target(head), Duration.ZERO);
+        return page(head, app.get(), 200, retry);
     }
 
     /// Returns the page to show in a frame when a request cannot be forwarded to its session.

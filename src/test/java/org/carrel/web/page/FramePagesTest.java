@@ -128,6 +128,16 @@ class FramePagesTest {
     }
 
     @Test
+    void a_handover_that_arrives_from_another_site_without_the_cookie_is_repeated_once() {
+        signIn();
+        enter("quiz");
+        frame.cookies("localhost").clear();
+        String handOver = "/handover?session=" + sessions().getFirst().id();
+        assertThat(text(load(handOver, "cross-site"))).contains("<main class=\"entering\">", "url=" + handOver);
+        assertThat(text(load(handOver, "same-origin"))).contains(BUTTON);
+    }
+
+    @Test
     void a_frame_that_has_the_portal_cookie_needs_no_click() {
         frame = window;
         assertThat(text(load("/app/quiz", "same-site"))).contains("<main class=\"entering\">");
