@@ -38,7 +38,7 @@ class RootCodeTest {
         domain/user: AccountId Owner SystemAccountMapping UidRange UserId Visitor
         launch: Cgroup CgroupWriter ContainerHost ContainerSpec ForkingServers GroupFolder LaunchException
         launch: LocalProcesses MemoryRules PortRelay RSessionProperties Signal Usage UserHomes WorkingCopyRules
-        launch: SharedTmp ShellScript WorkspaceScript
+        launch: NamedUsersFile SharedTmp ShellScript WorkspaceScript
         launch/inside: TerminalCommands
         launch/storage: FileWorkers FolderCheck FormerCopies HomeFiles LabelHeader ReplicaFiles StoredCopies
         """;

@@ -15,7 +15,7 @@ public interface ContainerHost extends UserHomes {
     /// startup files. If the user's home directory is missing, creates that too.
     /// @param keepsFiles whether the session requires the user's home directory
     /// @param files the content of the startup files, by name. The files `passwd` and `group` get an additional
-    ///     first line for the session's user.
+    ///     first line for the session's user, and `passwd` also names the users of a `NamedUsersFile`.
     /// @throws LaunchException if the session was already started
     RunAs createDirectories(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
             throws LaunchException, InterruptedException;

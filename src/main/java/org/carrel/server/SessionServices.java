@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.carrel.base.Closer;
 import org.carrel.cluster.AllowedOptions;
@@ -19,6 +20,7 @@ import org.carrel.session.PersonalSecrets;
 import org.carrel.session.PublishedSecrets;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.agent.Agent;
+import org.carrel.session.agent.NamedUsers;
 import org.carrel.session.agent.PageErrorMonitor;
 import org.carrel.session.agent.SessionFolders;
 import org.carrel.session.agent.SessionLogArchive;
@@ -52,6 +54,8 @@ public final class SessionServices {
         // The lookup needs the cluster, which opens after the agent.
         Authors authors =
                 user -> node.extensions.find(Authors.class).orElse(Authors.NONE).of(user);
+        SessionFolders folders = node.extensions.find(SessionFolders.class).orElse(SessionFolders.NONE);
+        List<NamedUsers> namedUsers = node.extensions.all(NamedUsers.class);
         openedAt = time.instant();
         agent = closer.add(Agent.open(
                 settingsMapping.agent(node.apps.processLauncher),
@@ -67,7 +71,7 @@ public final class SessionServices {
                                 node.extensions.find(LaunchObserver.class).orElse(LaunchObserver.NONE),
                                 node.extensions.find(PublishedSecrets.class).orElse(PublishedSecrets.OF_OWNERS),
                                 node.extensions.find(PersonalSecrets.class).orElse(PersonalSecrets.NONE)),
-                node.extensions.find(SessionFolders.class).orElse(SessionFolders.NONE),
+                (spec, session) -> NamedUsers.addTo(folders.addTo(spec, session), namedUsers),
                 node.users.statuses));
         node.apps.sources.enableCleanup(agent::appDirectoriesInUse);
         pageErrors = new PageErrorStore(node.store);

@@ -125,12 +125,14 @@ class GroupFoldersTest {
         Opened ben = open("n1", "ben", "notebook");
         membersEditEachOthersFiles(ada, ben);
         membersUseMyFilesThroughAnotherNode(ada);
+        assertThat(ada.run("stat -c %U $CARREL_GROUP_FOLDERS/work/sub/new.txt")).isEqualTo("ben");
         String read = "cat "
                 + ada.run(
                         "cd $CARREL_GROUP_FOLDERS; realpath work/sub/plan.txt data/*/* | sed 's/ /\\\\ /' | tr '\\n' ' '");
         assertThat(ada.run(read)).contains("by ben", "second");
         assertDenied(open("n1", "admin", "shell"), read);
         assertDenied(open("n1", "ada", "pooled"), read);
+        assertThat(ada.run("cat /etc/passwd")).doesNotContain("admin:x:7");
         assertThat(first.command("check").output())
                 .contains("group folder unshared", "homes.shared")
                 .doesNotContain("group folder work");

@@ -37,6 +37,7 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.WebServices;
 import org.carrel.session.Starts;
+import org.carrel.session.agent.NamedUsers;
 import org.carrel.session.placement.AccountStarts;
 import org.carrel.web.page.CourseAccess;
 import org.carrel.web.page.Tab;
@@ -109,6 +110,7 @@ public final class CoursesFeature implements Feature {
         Rosters rosters =
                 new Rosters(store::all, enrollments, settings, apps, node.users.directory, node.users.registry);
         node.extensions.provide(CourseRosters.class, rosters);
+        node.extensions.provide(NamedUsers.class, rosters::namedFor);
         node.extensions.provide(
                 RightsByName.class, name -> settings.get().lecturers().lists(name));
         return rosters;

@@ -8,8 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
@@ -18,18 +20,20 @@ import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.server.NodeContext;
 import org.carrel.session.LaunchObserver;
+import org.carrel.session.agent.NamedUsers;
 import org.carrel.session.agent.SessionFolders;
 import org.carrel.session.kind.BundledFiles;
 
 /// Gives users the folders of their groups, in sessions and in *My files*. A folder that is unavailable does not
 /// prevent the start of a session.
-final class MemberFolders implements SessionFolders, GroupFolders, AlertSource {
+final class MemberFolders implements SessionFolders, NamedUsers, GroupFolders, AlertSource {
     private static final String SCRIPT = "link-folders.sh";
 
     private final FolderProblems problems = new FolderProblems(FolderProblems.MISSING);
@@ -82,6 +86,21 @@ final class MemberFolders implements SessionFolders, GroupFolders, AlertSource {
             if (folder.writable()) quotas.beforeLaunch(session.id(), folder.owner());
         if (!paths.isEmpty()) grants.add(session.id(), List.copyOf(paths.keySet()));
         return withLinks(spec, paths);
+    }
+
+    /// A read-only folder names nobody, because its members own no files in it.
+    @Override
+    public Stream<UserId> namedFor(UserId name) {
+        if (settings.get().isEmpty()) return Stream.empty();
+        UserStatus user = node.users.statuses.of(name, Optional.empty());
+        Set<String> groups = settings.get().stream()
+                .filter(it -> it.folder().writable() && admits(it, user))
+                .flatMap(it -> it.groups().stream())
+                .collect(Collectors.toSet());
+        if (groups.isEmpty()) return Stream.empty();
+        return node.users.all().stream()
+                .filter(it -> AccessPolicy.mayOpenFolder(new UserStatus.Active(it.groups()), groups))
+                .map(Principal::person);
     }
 
     private boolean isHere(FolderSettings folder) {

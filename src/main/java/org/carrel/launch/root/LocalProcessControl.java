@@ -50,6 +50,7 @@ public final class LocalProcessControl implements ProcessControl {
     private final LocalCgroupWriter cgroupWriter;
     private final String boot;
     private final PasswdOverlay names;
+    private final OtherUsers otherUsers;
     private final UserFileDeleter removal;
     private final LocalUserFiles userFiles;
     private final SessionSignals signals;
@@ -77,6 +78,7 @@ public final class LocalProcessControl implements ProcessControl {
         this.cgroupWriter = new LocalCgroupWriter(directories, this.cgroups);
         this.boot = Proc.bootId();
         this.names = names;
+        this.otherUsers = new OtherUsers(directories, uids);
         this.ports = uids.map(all -> new PrivatePorts(directories, all));
         this.removal = new UserFileDeleter(apart);
         this.signals = new SessionSignals(boot, this.cgroups);
@@ -141,6 +143,7 @@ public final class LocalProcessControl implements ProcessControl {
             Cgroups.Enrollment enrollment = cgroups.create(job.id(), job.limits(), home);
             try {
                 List<String> mounts = apart ? mountPrefix(job, sessionDirectory, account, home) : List.of();
+                otherUsers.exchangeNames(sessionDirectory, account, job.files());
                 Optional<PamSession> pam = pamSession(account.withHome(home));
                 return new Spawn(
                                 job,
@@ -213,7 +216,8 @@ public final class LocalProcessControl implements ProcessControl {
     private List<String> mountPrefix(ProcessSpec job, SessionDirectory session, Account account, Path home)
             throws IOException, InterruptedException {
         TmpfsMounts mounts = new TmpfsMounts(job, session, account.withHome(home), directories.hasPrivateTmp());
-        if (!hasSystemEntry(account, home)) return mounts.inside(names.prepare(session, account.withHome(home)));
+        if (!hasSystemEntry(account, home) || !otherUsers.entries(job.files()).isEmpty())
+            return mounts.inside(names.prepare(session, account.withHome(home)));
         return mounts.isNeeded() ? mounts.inside(names.namespace()) : List.of();
     }
 
@@ -257,8 +261,10 @@ public final class LocalProcessControl implements ProcessControl {
             // Preparing the home may give the user a new uid.
             Path home = userFiles.home(request, sessionDirectory);
             Account account = userFiles.account(request.user());
-            sessionDirectory.initialize(
-                    account.owner(), gateway, apart, PasswdFiles.withUserEntries(files, account.withHome(home)));
+            String others = String.join("", otherUsers.entries(files).values());
+            Map<String, String> named = PasswdFiles.withUserEntries(files, account.withHome(home), others);
+            sessionDirectory.initialize(account.owner(), gateway, apart, named);
+            otherUsers.exchangeNames(sessionDirectory, account, files);
             boolean isPersonalAccount = apart && !Uids.isInCarrelRange(account.uid());
             return new ContainerHost.RunAs(
                     account.uid(),

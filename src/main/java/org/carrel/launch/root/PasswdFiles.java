@@ -10,7 +10,12 @@ import org.carrel.launch.root.SystemAccounts.Account;
 /// Builds the `/etc/passwd` and `/etc/group` files that a session sees. The user's entry comes first, and the machine's
 /// entries follow. Entries that repeat the user's name or ID are left out. In both formats, the name is the first field
 /// and the ID is the third (passwd(5), group(5)).
+///
+/// The entries of `OtherUsers` come last, so that a user named `postgres` cannot hide the machine's account.
 final class PasswdFiles {
+    /// Ends the line of another user, whose home is not shown. No account of the machine has these fields.
+    private static final String OTHER_USER = "::/nonexistent/carrel:/bin/false";
+
     private PasswdFiles() {}
 
     static String passwd(Account user, String hostEntries) {
@@ -23,19 +28,29 @@ final class PasswdFiles {
         return joined("%s:x:%d:".formatted(user.name(), user.gid()), hostEntries);
     }
 
+    /// Returns a line for the passwd file, with its line break.
+    static String otherUser(String name, int uid) {
+        return name + ":x:" + uid + ":" + uid + OTHER_USER + "\n";
+    }
+
     /// Adds the user's entry to the session files named `passwd` and `group`, if present.
-    static Map<String, String> withUserEntries(Map<String, String> files, Account user) {
+    /// @param otherUsers lines from `otherUser`
+    static Map<String, String> withUserEntries(Map<String, String> files, Account user, String otherUsers) {
         Map<String, String> named = new HashMap<>(files);
-        named.computeIfPresent("passwd", (_, text) -> passwd(user, text));
+        named.computeIfPresent("passwd", (_, text) -> passwd(user, text) + otherUsers);
         named.computeIfPresent("group", (_, text) -> group(user, text));
         return named;
     }
 
-    /// Rebuilds a session's passwd or group file from the machine's current entries, and keeps the user's own
-    /// entry.
+    /// Rebuilds a session's passwd or group file from the machine's current entries, and keeps the entries
+    /// of Carrel's users.
     /// @param before the content of the session's file, as this class built it earlier
     static String refresh(String before, String hostEntries) {
-        return joined(before.lines().findFirst().orElse(""), hostEntries);
+        String otherUsers = before.lines()
+                .filter(line -> line.endsWith(OTHER_USER))
+                .map(line -> line + "\n")
+                .collect(Collectors.joining());
+        return joined(before.lines().findFirst().orElse(""), hostEntries) + otherUsers;
     }
 
     private static String joined(String own, String hostEntries) {

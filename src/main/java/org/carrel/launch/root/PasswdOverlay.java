@@ -3,12 +3,15 @@ package org.carrel.launch.root;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.launch.root.SystemAccounts.Account;
@@ -94,11 +97,26 @@ final class PasswdOverlay {
         return canMount() ? NAMESPACE : List.of();
     }
 
+    /// Adds lines to the session's passwd file, unless the file already has them or does not exist. The file is
+    /// changed in place, so a running session sees the lines through its bind mount.
+    static void append(SessionDirectory session, String lines) throws IOException {
+        Path passwd = file(session, PASSWD);
+        try {
+            if (!Files.readString(passwd, StandardCharsets.ISO_8859_1).contains("\n" + lines))
+                Files.write(passwd, lines.getBytes(StandardCharsets.ISO_8859_1), StandardOpenOption.APPEND);
+        } catch (NoSuchFileException _) {
+            // The session has ended, or has no overlay.
+        }
+    }
+
     /// Restores the session's bind mounts if they were removed.
     void remount(long leader, SessionDirectory session) throws IOException, InterruptedException {
         Optional<String> hostNamespace = Proc.link(ProcessHandle.current().pid(), "ns/mnt");
-        if (hostNamespace.isEmpty() || Proc.link(leader, "ns/mnt").equals(hostNamespace) || isMounted(leader)) return;
-        for (String file : List.of(PASSWD, GROUP)) {
+        if (hostNamespace.isEmpty() || Proc.link(leader, "ns/mnt").equals(hostNamespace)) return;
+        // A file that is still mounted must not be replaced, or the session would miss later calls of `append`.
+        List<String> unmounted = unmountedFiles(leader);
+        if (unmounted.isEmpty()) return;
+        for (String file : unmounted) {
             Path own = file(session, file);
             if (Files.notExists(own)) return;
             write(session, file, PasswdFiles.refresh(Files.readString(own, StandardCharsets.ISO_8859_1), read(file)));
@@ -126,11 +144,11 @@ final class PasswdOverlay {
         }
     }
 
-    private boolean isMounted(long leader) {
-        return Proc.mounts(leader)
-                .filter(mounts -> mounts.contains(" " + etc.resolve(PASSWD) + " ")
-                        && mounts.contains(" " + etc.resolve(GROUP) + " "))
-                .isPresent();
+    private List<String> unmountedFiles(long leader) {
+        String mounts = Proc.mounts(leader).orElse("");
+        return Stream.of(PASSWD, GROUP)
+                .filter(file -> !mounts.contains(" " + etc.resolve(file) + " "))
+                .toList();
     }
 
     /// Tests once whether bind mounts are permitted. Containers often prohibit them.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.carrel.domain.session.Session;
 import org.carrel.launch.LaunchSpec;
 
-/// Adds group folders to a session that runs under its owner's own uid.
+/// Adds group folders and the names of other users to a session that runs under its owner's own uid.
 @FunctionalInterface
 public interface SessionFolders {
     SessionFolders NONE = (spec, _) -> spec;

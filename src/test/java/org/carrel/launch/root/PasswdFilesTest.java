@@ -3,6 +3,7 @@ package org.carrel.launch.root;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.Map;
 import org.carrel.launch.root.SystemAccounts.Account;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +30,15 @@ class PasswdFilesTest {
         String before = PasswdFiles.passwd(ADA, "root:x:0:0::/root:/bin/sh\n");
         assertThat(PasswdFiles.refresh(before, "new:x:1:1::/:/bin/sh\n"))
                 .isEqualTo("ada:x:70001:70001::/homes/ada:/bin/sh\nnew:x:1:1::/:/bin/sh\n");
+    }
+
+    @Test
+    void other_users_follow_the_system_accounts_also_in_a_new_file() {
+        String other = PasswdFiles.otherUser("postgres", 70_002);
+        String before = PasswdFiles.withUserEntries(Map.of("passwd", "old:x:1:1::/:/bin/sh\n"), ADA, other)
+                .get("passwd");
+        assertThat(PasswdFiles.refresh(before, "postgres:x:2:2::/:/bin/sh\n"))
+                .isEqualTo("ada:x:70001:70001::/homes/ada:/bin/sh\npostgres:x:2:2::/:/bin/sh\n" + other);
     }
 
     @Test

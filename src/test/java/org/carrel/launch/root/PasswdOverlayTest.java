@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.carrel.domain.machine.Endpoint;
@@ -15,6 +16,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LauncherContract;
+import org.carrel.launch.NamedUsersFile;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
 import org.carrel.support.AccountFiles;
@@ -58,14 +60,18 @@ class PasswdOverlayTest {
     }
 
     private Handle run(String script) throws Exception {
+        return run(id, "ada", "", script);
+    }
+
+    private Handle run(SessionId session, String user, String namedUsers, String script) throws Exception {
         return launcher.launch(new LaunchSpec(
-                id,
-                new UserId("ada"),
+                session,
+                new UserId(user),
                 List.of("/bin/sh", "-c", script),
                 Map.of(),
                 "",
-                new Endpoint.Unix(directories.socketDirectory(id) + "/s"),
-                Map.of(),
+                new Endpoint.Unix(directories.socketDirectory(session) + "/s"),
+                Map.of(NamedUsersFile.NAME, namedUsers),
                 ResourceLimits.NONE));
     }
 
@@ -119,6 +125,40 @@ class PasswdOverlayTest {
         }
         assertThat(Files.readString(etc.resolve("passwd"))).doesNotContain("ada");
         launcher.clean(id, handle);
+    }
+
+    @Test
+    void a_session_names_the_listed_users_even_if_they_arrive_later() throws Exception {
+        Path etc = Files.createDirectory(temporary.resolve("etc"));
+        SessionDirectory.chmod(etc, 0755);
+        replace(etc, "root:x:0:0::/root:/bin/sh\n");
+        LocalProcessControl processControl = processControl(etc);
+        String script = "while sleep 0.1; do cut -d: -f1 " + etc + "/passwd | paste -s -d ' '; done";
+        SessionId ben = LauncherContract.newId();
+        SessionId cyd = LauncherContract.newId();
+        Map<SessionId, Handle> handles = new HashMap<>();
+        try {
+            handles.put(id, run(id, "lea", "ben\nevil:x:0:0::/:/bin/sh\n", script));
+            handles.put(ben, run(ben, "ben", "lea\n", script));
+            awaitLine(id, "lea root ben");
+            // groupadd replaces only this file.
+            Path group = Files.writeString(etc.resolve("group+"), "");
+            Files.move(group, etc.resolve("group"), StandardCopyOption.ATOMIC_MOVE);
+            processControl.refreshPasswdFiles();
+            handles.put(cyd, run(cyd, "cyd", "lea\n", script));
+            awaitLine(id, "lea root ben cyd");
+            awaitLine(cyd, "cyd root lea");
+            replace(etc, "new:x:1001:1001::/home/new:/bin/sh\n");
+            processControl.refreshPasswdFiles();
+            awaitLine(id, "lea new ben cyd");
+            awaitLine(ben, "ben new lea");
+        } finally {
+            for (var handle : handles.entrySet()) launcher.clean(handle.getKey(), handle.getValue());
+        }
+    }
+
+    private void awaitLine(SessionId session, String line) throws Exception {
+        Await.until(line, () -> Files.readAllLines(launcher.log(session)).contains(line));
     }
 
     @Test

@@ -86,6 +86,21 @@ class LecturerTest {
     }
 
     @Test
+    void the_staff_and_the_students_are_named_to_each_other_but_students_are_not() throws Exception {
+        fixture.join(course, "s1", CourseRole.STUDENT);
+        fixture.join(course, "s2", CourseRole.STUDENT);
+        fixture.join(course, "tom", CourseRole.ASSISTANT);
+        fixture.join(create("leo", PLAN), "s3", CourseRole.STUDENT);
+        importList("lea", course, "user\nben");
+        assertThat(fixture.rosters.namedFor(new UserId("tom")).map(UserId::value))
+                .containsExactly("lea", "s1", "s2", "tom");
+        assertThat(fixture.rosters.namedFor(S1).map(UserId::value)).containsExactly("lea", "tom");
+        assertThat(fixture.rosters.namedFor(new UserId("ben")))
+                .as("before accepting the invitation")
+                .isEmpty();
+    }
+
+    @Test
     void a_preview_changes_nothing() throws Exception {
         assertThat(send("lea", "POST", "/roster", "s1@uni.example\nben@uni.example")
                         .status())

@@ -1,0 +1,54 @@
+package org.carrel.launch.root;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.carrel.domain.session.SessionId;
+import org.carrel.launch.NamedUsersFile;
+import org.carrel.launch.root.SystemAccounts.Account;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Names the users of a `NamedUsersFile` in a session, and the session's user in theirs (docs/adr/0152).
+/// Users with a system account are skipped, because the machine already names them.
+/// @param uids the uid assignments, if each user has a separate uid
+record OtherUsers(Directories directories, Optional<Uids> uids) {
+    private static final Logger log = LoggerFactory.getLogger(OtherUsers.class);
+
+    /// Returns the passwd lines of the listed users, by uid. This method assigns no uid, and does not block.
+    /// @param files a session's startup files
+    Map<Integer, String> entries(Map<String, String> files) {
+        Map<Integer, String> entries = new TreeMap<>();
+        NamedUsersFile.read(files)
+                .forEach(user -> uids.flatMap(all -> all.cached(user))
+                        .filter(Uids::isInCarrelRange)
+                        .ifPresent(uid -> entries.put(uid, PasswdFiles.otherUser(user.value(), uid))));
+        return entries;
+    }
+
+    /// Call this method after `PasswdOverlay.prepare`. If two users get their uids at the same time, one of the
+    /// two starts then finds both the other user's uid and that user's file.
+    void exchangeNames(SessionDirectory session, Account user, Map<String, String> files) {
+        Map<Integer, String> entries = entries(files);
+        if (entries.isEmpty()) return;
+        try {
+            PasswdOverlay.append(session, String.join("", entries.values()));
+            if (!Uids.isInCarrelRange(user.uid())) return;
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(directories.sessions())) {
+                for (Path directory : all) {
+                    String id = String.valueOf(directory.getFileName());
+                    if (!SessionId.isWellFormed(id)) continue;
+                    SessionDirectory other = SessionDirectory.of(directories, new SessionId(id));
+                    if (entries.containsKey(other.uid().orElse(-1)))
+                        PasswdOverlay.append(other, PasswdFiles.otherUser(user.name(), user.uid()));
+                }
+            }
+        } catch (IOException failed) {
+            log.warn("could not add user names to sessions user={} reason={}", user.name(), failed.toString());
+        }
+    }
+}
