@@ -543,13 +543,41 @@ sub delete_entry {
   return;
 }
 
+# Gives the user's own files and folders to the group. Returns false if the entry itself is not the user's.
+sub share_tree {
+  my ($name, $stat) = @_;
+  # A folder comes last, so that other members cannot move anything into it meanwhile.
+  descend($name, S_IRUSR | S_IXUSR, \&share_tree) if S_ISDIR($stat->[2]) && $stat->[0] == $device;
+  sysopen(my $entry, $name, $O_PATH | O_NOFOLLOW) or return $!{ENOENT} || fail();
+  my ($mode, $owner) = (stat $entry)[2, 4];
+  return if $owner != $> || !S_ISDIR($mode) && !S_ISREG($mode);
+  # A file loses its setuid and setgid bits, which would now apply to other users and to the folder's group.
+  my $shared = S_ISDIR($mode) ? S_IMODE($mode) | 02070 : ($mode & 0777) | ($mode & S_IXUSR ? 070 : 060);
+  # The group changes first, because the previous group must not get the new permissions.
+  chown(-1, (stat $root)[5], path_of($entry)) && chmod($shared, path_of($entry)) or fail();
+  return 1;
+}
+
+sub share_entry {
+  fail('DENIED') if !$is_group_folder || $_[0] eq '';
+  my $name = enter_parent($_[0]);
+  my @stat = lstat $name or fail();
+  fail('WRONG_TYPE') if !S_ISDIR($stat[2]) && !S_ISREG($stat[2]);
+  fail('DENIED') if $stat[4] != $>;
+  $device = (stat '.')[0];
+  share_tree($name, \@stat) or fail('DENIED');
+  return;
+}
+
 my %READING = (list => \&list, describe => \&describe, read => \&read_file, tree => \&read_tree);
 my %WRITING = (write => \&write_file, add => \&add_tree);
 my %OPERATIONS = (
   READ => { %READING, browse => \&browse, chunks => \&read_chunks },
   REPLICA => \%READING, SNAPSHOT => \%READING, RESTORE => \%WRITING,
   MEASURE => { measure => \&measure }, VERSIONS => { versions => \&versions, browse => \&browse },
-  CHANGE => { %WRITING, folder => \&create_folder, rename => \&rename_entry, delete => \&delete_entry },
+  CHANGE => {
+    %WRITING, folder => \&create_folder, rename => \&rename_entry, delete => \&delete_entry, share => \&share_entry,
+  },
 );
 
 $0 = 'carrel-files';

@@ -121,6 +121,13 @@ function noteSkipped(skipped, prefix, note) {
   for (const entry of skipped) note(t("files.note", { name: printable(prefix + entry.name), text: t(`files.skipped.${entry.reason}`) }));
 }
 
+/** @param {Row} row an item of a writable group folder */
+export async function share(row) {
+  const subject = subjectOf([row]);
+  if (!(await confirm(t("files.share-title", subject), t("files.share-text"), t("files.share")))) return false;
+  return runBatch(t("files.share"), [row], ({ path, folder }) => post(url("/files/share", { path, folder })), () => t("files.shared", subject));
+}
+
 /** @param {Row[]} rows */
 export async function deleteAll(rows) {
   const warnings = [rows.some(({ type }) => type === "folder") && t("files.delete-folder"), t(rows[0].folder ? "files.delete-shared" : "files.delete-text")];

@@ -94,6 +94,7 @@ function singleActions(row, { isWritable, groupFolders, act }) {
     row.type === "file" && !row.folder && !row.version && runAction(row.path),
     hasContent(row) && !row.folder && { label: t("files.versions"), run: () => act((it) => it.showVersions(row.path)) },
     isWritable && { label: t("files.rename"), run: () => act((it) => it.rename(row)) },
+    isWritable && !!row.folder && hasContent(row) && { label: t("files.share"), run: () => act((it) => it.share(row)) },
   ];
 }
 

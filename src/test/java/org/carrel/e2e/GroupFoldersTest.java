@@ -158,6 +158,13 @@ class GroupFoldersTest {
         myFiles(200, "ada", "GET", "/content?folder=work&path=private", "");
         myFiles(403, "ben", "GET", "/content?folder=work&path=private", "");
         myFiles(403, "ben", "POST", "/content?folder=work&path=private&overwrite=true", "mine");
+        myFiles(403, "ben", "POST", "/share?folder=work&path=private", "");
+        ada.run("cd $TMPDIR && mkdir -m 700 moved && echo plan >moved/a && chmod 600 moved/a");
+        assertThat(ada.run(work + "mv $TMPDIR/moved .")).isEmpty();
+        myFiles(403, "ben", "GET", "/content?folder=work&path=moved/a", "");
+        myFiles(204, "ada", "POST", "/share?folder=work&path=moved", "");
+        myFiles(204, "ben", "POST", "/content?folder=work&path=moved/a&overwrite=true", "by ben");
+        myFiles(403, "ben", "GET", "/content?folder=work&path=private", "");
         myFiles(413, "ben", "POST", "/copy?folder=work&path=sparse&to-folder=work", "");
         myFiles(200, "ben", "POST", "/copy?folder=work&path=sparse", "");
     }

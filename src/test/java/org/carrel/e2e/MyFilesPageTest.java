@@ -224,6 +224,9 @@ class MyFilesPageTest {
         upload(FIRST);
         assertThat(Tables.column(page, "name")).hasText(new String[] {"c.csv", NAME});
         assertUsable("group");
+        act("c.csv", "Share with the group");
+        page.locator("dialog .danger").press("Enter");
+        assertThat(page.locator("#toasts")).containsText("is now shared with the group");
         follow("Home folder");
     }
 

@@ -84,6 +84,9 @@ public final class FakeAccountFiles implements AccountFiles, FileManager {
     }
 
     @Override
+    public void share(Place entry) {}
+
+    @Override
     public Restored restore(AccountId account, HomePath path, FileSource.Snapshot version) {
         return new Restored(new Created(path, 1, 0, List.of()), Optional.empty(), false);
     }

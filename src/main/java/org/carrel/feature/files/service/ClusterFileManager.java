@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.carrel.base.KeyedPermits;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.AccountFiles;
@@ -125,6 +126,20 @@ public final class ClusterFileManager implements FileManager {
             log.warn("could not undo a failed file operation account={} cause={}", account, failed.toString());
         } finally {
             if (wasInterrupted) Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void share(Place entry) throws IOException, InterruptedException {
+        if (entry.folder().isEmpty()) throw new FileFailure(Reason.WRONG_TYPE);
+        try {
+            filesAt(entry).change(entry.account(), "share", entry.path());
+        } catch (FileFailure failure) {
+            // The worker of an older node denies every operation that it does not know.
+            if (failure.reason() != Reason.DENIED
+                    || !MinimumVersion.V0_18.isMetByAll(homes.router().views().current())) throw failure;
+            throw new FileFailure(
+                    Reason.DENIED, Message.of("files.not-owner", "only the owner of a file or folder can share it"));
         }
     }
 

@@ -259,7 +259,7 @@ public final class ClusterFiles implements AccountFiles {
                     Message.of("files.into-itself", "a folder cannot be moved or copied into itself"));
     }
 
-    private void change(AccountId account, Object... request) throws IOException, InterruptedException {
+    void change(AccountId account, Object... request) throws IOException, InterruptedException {
         try (WorkerConnection worker = router().open(account, Access.CHANGE)) {
             worker.request(request).expect(Frame.RESULT);
         }

@@ -42,6 +42,9 @@ public interface FileManager {
     /// @param language the user's language, from which the encoding of names that are not UTF-8 is guessed
     Created unpack(Place archive, Place intoFolder, Locale language) throws IOException, InterruptedException;
 
+    /// Lets the members of a group folder read and change the account's own file, or its own files in a folder.
+    void share(Place entry) throws IOException, InterruptedException;
+
     /// Brings back an earlier version of a file, a missing link, or the files and links that a folder has lost.
     Restored restore(AccountId account, HomePath path, FileSource.Snapshot version)
             throws IOException, InterruptedException;

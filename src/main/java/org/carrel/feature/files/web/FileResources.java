@@ -108,6 +108,9 @@ public record FileResources(
                                 .parameter("to", Type.TEXT, "the new path")),
                 anywhere(this::copy, creation(Route.post(FILES + "/copy", "copyFile", "Copy a file or folder"))),
                 anywhere(this::unpack, creation(Route.post(FILES + "/unpack", "unpackFile", "Unpack a ZIP archive"))),
+                anywhere(
+                        this::share,
+                        change(Route.post(FILES + "/share", "shareFile", "Share your file in a group folder"))),
                 withPath(
                         this::restore,
                         change(Route.post(
@@ -256,6 +259,13 @@ public record FileResources(
                 .orElseThrow(() -> call.api().refuse(400, "to: is required"));
         manager.filesAt(place).rename(call.account(), place.path(), to);
         audit.note(entry(call, "rename", place).with("target", excerpt(to)));
+        return Answer.empty(204);
+    }
+
+    private Answer share(FileCall call) throws IOException, InterruptedException {
+        Place place = call.forChanging(call.entry());
+        manager.share(place);
+        audit.note(entry(call, "share", place));
         return Answer.empty(204);
     }
 

@@ -167,10 +167,17 @@ class FileResourcesTest {
         for (String target : List.of("/content?", "/folders?", "/rename?to=b&", "/copy?to-", "/unpack?to-"))
             assertThat(post(target + "folder=data&path=a")).as(target).isEqualTo(403);
         assertThat(status(request("DELETE", "?folder=data&path=a"))).isEqualTo(403);
+        assertThat(post("/share?folder=data&path=a")).isEqualTo(403);
         for (String target : List.of("?version=0-n1&", "/versions?", "/deleted?"))
             assertThat(status(request("GET", target + "folder=data")))
                     .as(target)
                     .isEqualTo(400);
+    }
+
+    @Test
+    void a_file_in_the_home_cannot_be_shared() throws Exception {
+        Files.writeString(homes.home("ada").resolve("diary"), "");
+        assertThat(post("/share?path=diary")).isEqualTo(409);
     }
 
     @Test
