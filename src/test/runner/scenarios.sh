@@ -279,14 +279,19 @@ scenario_demo() {
 
 # Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
 scenario_editors() {
-    with_editors junit SecretsPageTest,EditorContractTest,SettingsContractTest,SafeStartContractTest,UnsavedTextTest || return
+    with_editors junit SecretsPageTest,EditorContractTest,SettingsContractTest,SafeStartContractTest,UnsavedTextTest ||
+        return
     need_packages python3-jupyter-server python3-aiohttp
     need_conda previews jupyterlab jupyter-server-proxy dash streamlit distributed bokeh
-    with_editors junit EditorPreviewsTest "previews=$CACHE/previews" || return
     need_conda jupyter-collaboration jupyterlab jupyter-collaboration
-    with_editors junit UsersWorkTest "collaborative=$CACHE/jupyter-collaboration/bin/jupyter-lab" || return
+    need_conda nbgrader nbgrader
+    with_editors junit EditorPreviewsTest,UsersWorkTest,NamesContractTest "previews=$CACHE/previews" \
+        "collaborative=$CACHE/jupyter-collaboration/bin/jupyter-lab" "nbgrader=$CACHE/nbgrader/bin" || return
     # A content host needs a server without a wildcard domain.
-    case $parameters in *' -Dcarrel.origin='*) ;; *) with_editors junit EditorContractTest,UnsavedTextTest origin=content ;; esac
+    case $parameters in
+        *' -Dcarrel.origin='*) ;;
+        *) with_editors junit EditorContractTest,UnsavedTextTest origin=content ;;
+    esac
 }
 
 # Follow a class through several days on a server from `carrel setup`. The parameters are those of the scenario editors.
