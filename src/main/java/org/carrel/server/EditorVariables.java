@@ -8,9 +8,11 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.session.SessionExtras;
+import org.carrel.session.kind.EditorSettings;
 import org.carrel.session.kind.KindDriver;
 
-/// Gives editors the variables by which common tools find their limits and their address (docs/adr/0149).
+/// Gives editors the variables by which common tools find their limits and their address (docs/adr/0149), and
+/// those that turn on parts of the editors' scripts.
 record EditorVariables(Settings.Sessions settings, KindRegistry kinds) {
     /// Turns previews on for the editors' scripts. The value is the path at which a browser reaches `{port}`.
     private static final String PREVIEW_PATH = "CARREL_PREVIEW_PATH";
@@ -32,8 +34,9 @@ record EditorVariables(Settings.Sessions settings, KindRegistry kinds) {
                 .findFirst();
         if (editor.isEmpty() || app.attachment().isPresent()) return Map.of();
         KindDriver driver = editor.get();
-        // These names and their units are those of JupyterHub (`Spawner.get_env`).
         Map<String, String> variables = new HashMap<>();
+        if (settings.hasEditorSettings()) variables.put(EditorSettings.VARIABLE, "1");
+        // These names and their units are those of JupyterHub (`Spawner.get_env`).
         ResourceLimits limits = app.limits();
         if (limits.memoryBytes() > 0) variables.put("MEM_LIMIT", Long.toString(limits.memoryBytes()));
         if (limits.cpuMillis() > 0) variables.put("CPU_LIMIT", Double.toString(limits.cpuMillis() / 1000.0));

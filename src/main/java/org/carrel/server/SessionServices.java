@@ -3,7 +3,6 @@ package org.carrel.server;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.carrel.base.Closer;
@@ -26,7 +25,6 @@ import org.carrel.session.agent.SessionFolders;
 import org.carrel.session.agent.SessionLogArchive;
 import org.carrel.session.history.SessionAuditor;
 import org.carrel.session.history.SessionHistory;
-import org.carrel.session.kind.EditorSettings;
 import org.carrel.session.placement.GrantStore;
 import org.carrel.session.placement.PlacementCallHandler;
 
@@ -65,7 +63,7 @@ public final class SessionServices {
                 time,
                 node.users
                         .tokenProviders
-                        .addTo(withEditorSettings(extras, node))
+                        .addTo(extras)
                         .with(
                                 authors,
                                 node.extensions.find(LaunchObserver.class).orElse(LaunchObserver.NONE),
@@ -101,15 +99,5 @@ public final class SessionServices {
         placementHandler = new PlacementCallHandler(node.settings.node().name(), agent, homes, time);
         placementHandler.findPastJobsWith(history::findJob);
         grants = new GrantStore(node.store.map(GrantStore.TYPE), node.users.registry);
-    }
-
-    private static SessionExtras withEditorSettings(SessionExtras others, NodeContext node) {
-        if (!node.settings.sessions().hasEditorSettings()) return others;
-        return (session, app, path) -> {
-            SessionExtras.Pieces pieces = others.of(session, app, path);
-            Map<String, String> all = new HashMap<>(pieces.environment());
-            if (node.apps.kinds.editors().contains(app.kind())) all.put(EditorSettings.VARIABLE, "1");
-            return new SessionExtras.Pieces(all, pieces.labels(), pieces.accessToken());
-        };
     }
 }

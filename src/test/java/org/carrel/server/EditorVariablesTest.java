@@ -55,6 +55,12 @@ class EditorVariablesTest {
     }
 
     @Test
+    void only_a_new_installation_loads_the_settings_files() throws Exception {
+        assertThat(variables(LAB, true)).containsEntry("CARREL_EDITOR_SETTINGS", "1");
+        assertThat(variables(LAB + "defaults: 0.11", true)).doesNotContainKey("CARREL_EDITOR_SETTINGS");
+    }
+
+    @Test
     void a_process_has_previews_only_if_its_ports_are_private() throws Exception {
         assertThat(variables(LAB, false)).doesNotContainKey(PREVIEWS);
         assertThat(variables(LAB + "sessions: {private-ports: false}", true)).doesNotContainKey(PREVIEWS);

@@ -103,7 +103,7 @@ public record ProcessSpec(
         return new HomeRequest(user, account, keepsFiles);
     }
 
-    /// Validates a session's startup files and returns a copy. At most 16 files of up to 64 KiB each are allowed.
+    /// Validates a session's startup files and returns a copy. At most 32 files of up to 64 KiB each are allowed.
     public static Map<String, String> validateFiles(Map<String, String> files) {
         require(files.size() <= 32, "too many startup files for a session (at most 32): " + files.size());
         for (var file : files.entrySet()) {
