@@ -1,15 +1,18 @@
-# Removes the editors' own state from files that were recovered from another copy of a home (docs/adr/0150). Unsaved
-# documents and saved R workspaces are first moved to visible names. An error leaves the remaining state in place.
-#   editor-state.pl RECOVERED HOME
+# Moves the editors' own state out of files that were recovered from another copy of a home (docs/adr/0150). Unsaved
+# documents and saved R workspaces get visible names. The rest goes to HOME/.recovered-editor-state/NAME, because it
+# may include something that the user wrote. Nothing is deleted. An error leaves the remaining state in place.
+#   editor-state.pl RECOVERED HOME NAME
 use strict;
 use warnings;
 use Fcntl qw(O_CREAT O_EXCL O_WRONLY);
 
+my $HIDDEN   = '.recovered-editor-state';
 my $ANYWHERE = qr{(?:.*/)?}s;
 my $RSTUDIO  = qr{\.local/share/rstudio[^/]*|$ANYWHERE\.Rproj\.user};
 my $VSCODE   = qr{\.local/share/code-server};
 # The paths, relative to the home, that programs write by themselves.
 my $STATE = join q{|}, (
+    qr{\Q$HIDDEN\E/},
     qr{$RSTUDIO/},
     qr{\.config/rstudio/(?:[^/]*-prefs\.json\z|dictionaries/languages-system/)},
     qr{$VSCODE/(?!User/(?:settings\.json|keybindings\.json|tasks\.json|snippets/))},
@@ -26,7 +29,7 @@ my %EXTENSIONS = (r_source => '.R', r_markdown => '.Rmd', quarto_markdown => '.q
 my $MIN_WORKSPACE_BYTES = 60;
 my $MAX_NAME_BYTES      = 200;
 
-my ($recovered, $home) = @ARGV;
+my ($recovered, $home, $folder_name) = @ARGV;
 chdir $recovered or die "could not open $recovered: $!\n";
 my @earlier_folders = map { "$home/$_" } grep { /^from / } names_in($home);
 
@@ -41,14 +44,35 @@ while (defined(my $path = shift @paths)) {
         push @state, $path;
     }
 }
-# A document's properties must still exist when its text is read, so nothing is deleted before this loop ends.
+# A document's properties must still exist when its text is read, so no state is hidden before this loop ends.
 for my $file (grep { !-l $_ && -s $_ } @state) {
     if    ($file =~ m{^$RSTUDIO/(?:.*/)?sources/.*-contents\z}) { keep_rstudio_document($file) }
     elsif ($file =~ m{^$RSTUDIO/(?:.*/)?$WORKSPACE\z})          { keep_workspace($file) }
     elsif ($file =~ m{^$VSCODE/User/Backups/[^/]+/[^/]+/})      { keep_vscode_document($file) }
 }
-unlink @state;
+hide(grep { lstat } @state);
 rmdir for @directories;
+
+sub hide {
+    my @files = @_;
+    return if !@files;
+    mkdir "$home/$HIDDEN", oct 700;
+    # A new directory ensures that no earlier file is replaced.
+    my ($into, $number) = ("$home/$HIDDEN/$folder_name", 1);
+    until (mkdir $into) {
+        die "could not create $into: $!\n" if !$!{EEXIST};
+        $into = sprintf '%s/%s/%s (%d)', $home, $HIDDEN, $folder_name, ++$number;
+    }
+    for my $file (@files) {
+        my $parent = $into;
+        for my $part ($file =~ m{([^/]+)/}g) {
+            $parent .= "/$part";
+            mkdir $parent;
+        }
+        rename $file, "$into/$file" or die "could not move $file: $!\n";
+    }
+    return;
+}
 
 # RStudio stores a document's text in ID-contents, and its properties in ID. Closing the document deletes only the
 # properties (SessionSourceDatabase.cpp). A later session may have moved both files to a sibling directory.

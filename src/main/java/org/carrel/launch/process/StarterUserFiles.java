@@ -113,8 +113,9 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
 
     @Override
     public Optional<String> receiveIntoFolder(
-            Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to) throws IOException {
-        return folder(exchangeStreams(new Request.ReceiveBeside(user, folder, bytesPerSecond), from, to));
+            Owner user, String folder, boolean isHandOver, long bytesPerSecond, InputStream from, OutputStream to)
+            throws IOException {
+        return folder(exchangeStreams(new Request.ReceiveBeside(user, folder, isHandOver, bytesPerSecond), from, to));
     }
 
     @Override

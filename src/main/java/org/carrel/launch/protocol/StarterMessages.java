@@ -133,7 +133,7 @@ public final class StarterMessages {
 
         /// Requests `ReplicaFiles.receiveIntoFolder`. Both sides exchange `ChunkedBytes` frames, and then the
         /// starter responds with `Folder`.
-        record ReceiveBeside(Owner user, String folder, long bytesPerSecond) implements Request {}
+        record ReceiveBeside(Owner user, String folder, boolean isHandOver, long bytesPerSecond) implements Request {}
 
         /// Streams in both directions. The response `Changed` says whether a worker ran.
         record RunWorker(FileWorkers.Job job) implements Request {}

@@ -255,9 +255,10 @@ public final class StarterWire {
                     out.writeBoolean(job.folder().isPresent());
                     if (job.folder().isPresent()) writeFolder(out, job.folder().get());
                 }
-                case Request.ReceiveBeside(var user, var folder, var bytesPerSecond) -> {
+                case Request.ReceiveBeside(var user, var folder, var isHandOver, var bytesPerSecond) -> {
                     write(writeEnum(out, RequestType.RECEIVE_BESIDE), user.value());
                     write(out, folder);
+                    out.writeBoolean(isHandOver);
                     out.writeLong(bytesPerSecond);
                 }
                 case Request.FlushHome(var user) -> write(writeEnum(out, RequestType.FLUSH_HOME), user.value());
@@ -373,7 +374,8 @@ public final class StarterWire {
                         readEnum(in, FileWorkers.Access.values()),
                         Instant.ofEpochMilli(in.getLong()),
                         readBoolean(in) ? Optional.of(groupFolder(in)) : Optional.empty()));
-            case RECEIVE_BESIDE -> new Request.ReceiveBeside(Owner.parse(text(in)), text(in), in.getLong());
+            case RECEIVE_BESIDE ->
+                new Request.ReceiveBeside(Owner.parse(text(in)), text(in), readBoolean(in), in.getLong());
             case FLUSH_HOME -> new Request.FlushHome(Owner.parse(text(in)));
             case RESTORE_REPLICA -> new Request.RestoreReplica(Owner.parse(text(in)));
             case PRUNE_REPLICA ->

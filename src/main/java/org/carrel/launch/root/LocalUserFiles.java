@@ -515,10 +515,10 @@ public final class LocalUserFiles implements UserFiles {
 
     @Override
     public Optional<String> receiveIntoFolder(
-            Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
+            Owner user, String folder, boolean isHandOver, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         requireResponsive(user);
-        return replicas.receiveIntoFolder(user, folder, bytesPerSecond, from, to);
+        return replicas.receiveIntoFolder(user, folder, isHandOver, bytesPerSecond, from, to);
     }
 
     @Override

@@ -231,7 +231,7 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
 
     @Override
     public Optional<String> receiveIntoFolder(
-            Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
+            Owner user, String folder, boolean isHandOver, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         Path home = existingHome(user);
         ReplicaDirectory replica = homes.replica(user);
@@ -246,9 +246,10 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
                         user,
                         missing);
             replica.run(DELETE_EMPTY_FOLDERS, returned);
-            if (!homes.hasMembers(user)) removeEditorState(replica, returned, home);
             if (HomesDirectory.content(returned) == Content.EMPTY) return Optional.empty();
+            if (!isHandOver && !homes.hasMembers(user)) hideEditorState(replica, returned, home, folder);
             Durable.flushTrees(List.of(replica.root()));
+            if (HomesDirectory.content(returned) == Content.EMPTY) return Optional.empty();
             homes.shareWithMembers(user, returned);
             // A group folder that has just arrived may have been moved to its final path during the transfer.
             return Optional.of(HomesDirectory.moveInto(existingHome(user), returned, folder));
@@ -258,12 +259,13 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
     }
 
     /// A failure is only logged, because it must not keep the user's files from being recovered.
-    private static void removeEditorState(ReplicaDirectory replica, Path returned, Path home)
+    private static void hideEditorState(ReplicaDirectory replica, Path returned, Path home, String folder)
             throws InterruptedException {
-        try (UserProgram perl = replica.start(PerlScript.command("editor-state.pl", returned, home), Map.of())) {
+        try (UserProgram perl =
+                replica.start(PerlScript.command("editor-state.pl", returned, home, folder), Map.of())) {
             perl.awaitSuccess("could not sort the recovered files");
         } catch (IOException failed) {
-            log.warn("could not remove editor state user={} cause=\"{}\"", replica.user(), failed.getMessage());
+            log.warn("could not move editor state user={} cause=\"{}\"", replica.user(), failed.getMessage());
         }
     }
 

@@ -248,12 +248,12 @@ public final class Starter implements AutoCloseable {
                     userFiles.receive(user, label, bytesPerSecond, from, to);
                     return new Response.Done();
                 });
-            case Request.ReceiveBeside(var user, var folder, var bytesPerSecond) ->
+            case Request.ReceiveBeside(var user, var folder, var isHandOver, var bytesPerSecond) ->
                 stream(
                         client,
                         watchdog,
                         (from, to) -> new Response.Folder(
-                                userFiles.receiveIntoFolder(user, folder, bytesPerSecond, from, to)));
+                                userFiles.receiveIntoFolder(user, folder, isHandOver, bytesPerSecond, from, to)));
             case Request.RunWorker(var job) ->
                 stream(client, watchdog, (from, to) -> new Response.Changed(userFiles.runWorker(job, from, to)));
             case Request.FlushHome(var user) -> done(() -> userFiles.flush(user));

@@ -38,10 +38,11 @@ public interface ReplicaFiles {
             throws IOException, InterruptedException;
 
     /// Receives files from another node into a new folder in the user's home directory. Files that the home already
-    /// has in the same version are skipped, and so is the editors' own state (ADR 150).
+    /// has in the same version are skipped.
+    /// @param isHandOver if false, the editors' own state goes into a hidden directory of the home (ADR 150)
     /// @return the name of the new folder, which starts with `folder`, or empty if all files were skipped
     Optional<String> receiveIntoFolder(
-            Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
+            Owner user, String folder, boolean isHandOver, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException;
 
     /// Atomically turns this node's replica into the user's home directory. Any previous home on this node is

@@ -120,7 +120,7 @@ class UsersWorkTest {
                 cp -a /var/lib/carrel/homes/%1$s /run/%1$s
                 cd /run/%1$s
                 rm -rf .cache
-                perl '%2$s' . /nonexistent
+                perl '%2$s' . "$(mktemp -d -p /run)" recovery
                 find . -type f
                 """.formatted(user, script);
         return server.machine.run(commands).lines().toList();

@@ -93,7 +93,7 @@ class StarterWireTest {
             new Request.ReusedName(ADA, ACCOUNT),
             new Request.ServeCopy(HELD, ADA),
             new Request.ReceiveReplica(ADA, LABEL, 1L << 40),
-            new Request.ReceiveBeside(ADA, "from n3, 2026-12-23", 1L << 40),
+            new Request.ReceiveBeside(ADA, "from n3, 2026-12-23", true, 1L << 40),
             new Request.RestoreReplica(ADA),
             new Request.FlushHome(ADA),
             new Request.PruneReplica(ADA, true, Instant.ofEpochMilli(1234)),

@@ -160,7 +160,7 @@ class FolderCopiesTest {
         n1.copies().hold(n1.copies().find(OWNER, StoredCopy.Kind.HOME), false);
         send(
                 n1.copies().all().getFirst(),
-                (from, to) -> n2.replicas().receiveIntoFolder(OWNER, "old", 1 << 30, from, to));
+                (from, to) -> n2.replicas().receiveIntoFolder(OWNER, "old", false, 1 << 30, from, to));
 
         assertThat(run(BEN, recovered, "find old -type f; cat old/late")).isEqualTo("old/late\nlate");
         assertMembersCanWork(n2);
@@ -233,7 +233,7 @@ class FolderCopiesTest {
                 n1.copies().hold(n1.copies().find(OWNER, StoredCopy.Kind.HOME), false);
                 send(
                         n1.copies().all().getFirst(),
-                        (from, to) -> n2.replicas().receiveIntoFolder(OWNER, "old", 1 << 30, from, to));
+                        (from, to) -> n2.replicas().receiveIntoFolder(OWNER, "old", false, 1 << 30, from, to));
                 return other.resolve("old");
             }
         }

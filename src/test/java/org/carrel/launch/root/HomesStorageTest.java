@@ -392,7 +392,7 @@ class HomesStorageTest {
                 }
                 return files.relabel(held, HomeLabel.NONE);
             });
-            files.receiveIntoFolder(ADA, "from n1", 1 << 30, sent.input(), replies.output());
+            files.receiveIntoFolder(ADA, "from n1", false, 1 << 30, sent.input(), replies.output());
             assertThat(returned.get()).isTrue();
         }
         assertThat(files.formerCopies().getFirst().label().lineage().isPresent())

@@ -109,7 +109,7 @@ class ReplicasTest {
     }
 
     private boolean returned() throws Exception {
-        return between((files, from, to) -> files.receiveIntoFolder(ADA, "from n1", FAST, from, to))
+        return between((files, from, to) -> files.receiveIntoFolder(ADA, "from n1", false, FAST, from, to))
                 .isPresent();
     }
 
@@ -245,6 +245,39 @@ class ReplicasTest {
         write(there.resolve(RSTUDIO + "sources/session-2/49DA31A8-contents"), "replicated");
         assertThat(returned()).isFalse();
         assertThat(there.resolve("from n1")).doesNotExist();
+        assertThat(there.resolve(".recovered-editor-state/from n1/thesis/.Rhistory"))
+                .hasContent("state");
+    }
+
+    @Test
+    void a_later_recovery_does_not_replace_the_state_of_an_earlier_one() throws Exception {
+        Path hidden = failOver().resolve(".recovered-editor-state");
+        write(home.resolve(".bash_history"), "first");
+        returned();
+        write(home.resolve(".bash_history"), "second");
+        returned();
+        assertThat(hidden.resolve("from n1/.bash_history")).hasContent("first");
+        assertThat(hidden.resolve("from n1 (2)/.bash_history")).hasContent("second");
+    }
+
+    @Test
+    void both_workspaces_of_a_safe_start_get_visible_names() throws Exception {
+        Path there = failOver();
+        for (String start : List.of("safe", "skipped"))
+            write(
+                    home.resolve(RSTUDIO + "workspaces/" + start + "/suspended-session-data/environment"),
+                    start.repeat(99));
+        assertThat(returned()).isTrue();
+        assertThat(there.resolve("from n1").toFile().list())
+                .containsExactlyInAnyOrder("saved R workspace.RData", "saved 2 R workspace.RData");
+    }
+
+    @Test
+    void a_hand_over_keeps_the_state_of_editors_in_its_folder() throws Exception {
+        Path there = failOver();
+        write(home.resolve("thesis/.Rhistory"), "state");
+        between((files, from, to) -> files.receiveIntoFolder(ADA, "from n1", true, FAST, from, to));
+        assertThat(there.resolve("from n1/thesis/.Rhistory")).hasContent("state");
     }
 
     @Test
@@ -261,7 +294,7 @@ class ReplicasTest {
         write(home.resolve(".Rprofile"), "options(digits = 3)");
         // The name that the receiver gives has a date, by which later recoveries find the folder.
         Receiving<Optional<String>> recovery =
-                (files, from, to) -> files.receiveIntoFolder(ADA, "from n1 2026-01-02 10.00", FAST, from, to);
+                (files, from, to) -> files.receiveIntoFolder(ADA, "from n1 2026-01-02 10.00", false, FAST, from, to);
 
         Path folder = there.resolve(between(recovery).orElseThrow());
         assertThat(folder.toFile().list())

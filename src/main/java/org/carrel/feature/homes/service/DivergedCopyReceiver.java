@@ -40,7 +40,9 @@ record DivergedCopyReceiver(
         registry.owners().requireOwner(user, offer.label());
         NodeName origin = offer.label().transfer().map(Transfer::from).orElse(sender);
         Optional<String> folder = additions.add(
-                user, () -> files.receiveIntoFolder(user, folderName(origin, time.instant()), bytesPerSecond, in, out));
+                user,
+                () -> files.receiveIntoFolder(
+                        user, folderName(origin, time.instant()), offer.isHandOver(), bytesPerSecond, in, out));
         // A hand-over is no conflict, so neither the user nor the administrators get the notice of one.
         Optional<String> conflict = offer.isHandOver() ? Optional.empty() : folder;
         list.recordReturn(
