@@ -48,6 +48,10 @@ final class PortalCookie {
         return readEvenIfExpired(value).filter(it -> clock.instant().isBefore(it.expires()));
     }
 
+    boolean hasExpired(String value) {
+        return readEvenIfExpired(value).isPresent() && read(value).isEmpty();
+    }
+
     /// The result must not be used to authenticate a request.
     Optional<SignedIn> readEvenIfExpired(String value) {
         return signer.verify(PURPOSE, value)

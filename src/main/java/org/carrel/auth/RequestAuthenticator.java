@@ -208,9 +208,15 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
                         .flatMap(this::known)
                         .or(() -> byFrameCookie(head, origin))
                         .or(() -> byVisitorCookie(head, origin))
-                        .orElseGet(() ->
-                                new Identity.Refused(401, "you have been signed out, or your sign-in has expired"));
+                        .orElseGet(() -> identityOfInvalidCookie(value, origin));
         };
+    }
+
+    /// A browser keeps an expired portal cookie only for the sign-out, so that cookie counts as missing.
+    private Identity identityOfInvalidCookie(String value, Origin origin) {
+        return origin.isOnPortalsHost() && portal.hasExpired(value)
+                ? NOBODY
+                : new Identity.Refused(401, "you have been signed out, or your sign-in has expired");
     }
 
     private Optional<Identity> known(SignedIn signedIn) {

@@ -60,6 +60,14 @@ class RequestAuthenticatorTest {
                 .isInstanceOf(Identity.Nobody.class);
     }
 
+    /// The gateway would otherwise refuse a call to a public API that has a header for a reverse proxy.
+    @Test
+    void an_expired_portal_cookie_counts_as_missing() {
+        TestRequest request = signedIn(TestRequest.get("/")).with("Authorization", "Basic YTpi");
+        clock.advance(PortalCookie.LIFETIME);
+        assertThat(identify(request)).isInstanceOf(Identity.Nobody.class);
+    }
+
     @Test
     void a_token_grants_its_scopes_but_never_more_than_its_user_has() throws IOException {
         String token = auth.tokens()
