@@ -13,8 +13,8 @@ main.append(
     "form.sheet.notice",
     { method: "post", action: "/sign-out" },
     h("h1", {}, t("signout.heading")),
-    h("p", {}, t("signout.text", { user: me.user })),
-    h("input", { type: "hidden", name: "csrf", value: me.csrf }),
+    h("p", {}, me ? t("signout.text", { user: me.user }) : t("signout.expired")),
+    h("input", { type: "hidden", name: "csrf", value: me?.csrf ?? "" }),
     h(
       "div.row",
       {},

@@ -183,6 +183,11 @@ public final class Auth {
                 .flatMap(it -> portal.renew(it.signedIn(), it.account(), head.scheme()));
     }
 
+    /// Returns whether `signOut` would end a sign-in. An editor can use one after the portal cookie has expired.
+    public boolean canSignOut(RequestHead head) {
+        return identities.signInIdToRevoke(head).isPresent();
+    }
+
     /// Ends the request's sign-in on the portal and on the web origins of all sessions and services. The sign-out
     /// takes effect on this node immediately, and on other nodes after replication.
     public void signOut(RequestHead head) throws IOException {

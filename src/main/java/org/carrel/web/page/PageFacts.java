@@ -351,7 +351,8 @@ public interface PageFacts {
     }
 
     /// The data for `signout.html`, whose form posts the CSRF token in `me` to `/sign-out`.
-    record SignOutFacts(String title, Me me) implements PageFacts {
+    /// @param me null if the portal cookie has expired
+    record SignOutFacts(String title, @Nullable Me me) implements PageFacts {
         @Override
         public String page() {
             return "signout";

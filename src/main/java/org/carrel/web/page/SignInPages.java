@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.api.ApiProtocol;
+import org.carrel.api.Me;
 import org.carrel.auth.Auth;
 import org.carrel.auth.Csrf;
 import org.carrel.auth.ProviderSignIn;
@@ -160,21 +161,22 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     }
 
     /// Shows a page that asks the user to confirm the sign-out. A GET request must not sign the user out by itself.
-    /// The exception is an expired portal cookie, with which the user cannot confirm anything.
-    Answer offerSignOut(Request request) throws IOException {
-        if (request.principal().isEmpty() && Navigation.wantsPage(request.head())) auth.signOut(request.head());
-        return request.principal()
-                .<Answer>map(principal ->
-                        responses.page(request, new SignOutFacts(responses.title(), responses.me(request, principal))))
-                .orElseGet(() -> PageWriter.redirect(302, "/sign-in?out"));
+    Answer offerSignOut(Request request) {
+        Optional<Me> me = request.principal().map(principal -> responses.me(request, principal));
+        return me.isPresent() || auth.canSignOut(request.head())
+                ? responses.page(request, new SignOutFacts(responses.title(), me.orElse(null)))
+                : PageWriter.redirect(302, "/sign-in?out");
     }
 
     Answer signOut(Request request) throws IOException, InterruptedException {
         boolean script = request.head().header(ApiProtocol.CSRF_HEADER).isPresent();
-        if (request.authMethod() == AuthMethod.COOKIE) {
-            Optional<Message> objection = script
-                    ? auth.csrf().checkRequest(request)
-                    : auth.csrf().checkForm(request, FormFields.readField(request, "csrf"));
+        boolean hasValidCookie = request.authMethod() == AuthMethod.COOKIE;
+        if (hasValidCookie || (request.principal().isEmpty() && auth.canSignOut(request.head()))) {
+            Optional<Message> objection;
+            // An expired cookie has no CSRF token, but an editor may still use its sign-in (ADR 151).
+            if (!hasValidCookie) objection = Csrf.checkOrigin(request.head());
+            else if (script) objection = auth.csrf().checkRequest(request);
+            else objection = auth.csrf().checkForm(request, FormFields.readField(request, "csrf"));
             if (objection.isPresent())
                 return script
                         ? ProblemResponses.withCode(request.head(), 403, "not-meant", objection.get())
@@ -190,9 +192,6 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
                         user,
                         request.head().id());
             });
-        } else if (request.principal().isEmpty()) {
-            // The portal cookie may have expired while an editor still uses its sign-in.
-            auth.signOut(request.head());
         }
         Optional<URI> target =
                 providers.signOutUrl(request.head()).or(() -> auth.proxySignIn().signOutUrl(request.head()));

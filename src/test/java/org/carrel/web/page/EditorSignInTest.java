@@ -77,16 +77,30 @@ class EditorSignInTest {
     }
 
     @Test
-    void the_sign_out_page_ends_an_editor_that_has_outlasted_the_portal_cookie() throws IOException {
+    void the_sign_out_page_asks_first_even_if_the_portal_cookie_has_expired() throws IOException {
         outlastPortalCookie(Mode.WILDCARD);
-        browser.visit("/sign-out");
+        assertThat(text(browser.visit("/sign-out"))).contains("signout.js");
+        assertThat(text(fetch(""))).isEqualTo(FORWARDED);
+        browser.send(TestRequest.post("/sign-out")
+                .with("Origin", "http://localhost:8080")
+                .form("csrf="));
         assertThat(fetch("").status()).isEqualTo(401);
+    }
+
+    @Test
+    void another_origin_cannot_sign_out_with_an_expired_portal_cookie() throws IOException {
+        outlastPortalCookie(Mode.WILDCARD);
+        TestRequest foreign = TestRequest.post("/sign-out").with("Origin", "http://other.localhost:8080");
+        assertThat(browser.send(foreign.form("csrf=")).status()).isEqualTo(403);
+        assertThat(text(fetch(""))).isEqualTo(FORWARDED);
     }
 
     @Test
     void the_sign_out_button_ends_an_editor_that_has_outlasted_the_portal_cookie() throws IOException {
         outlastPortalCookie(Mode.WILDCARD);
-        browser.send(TestRequest.post("/sign-out").with(ApiProtocol.CSRF_HEADER, "outdated"));
+        browser.send(TestRequest.post("/sign-out")
+                .with("Origin", "http://localhost:8080")
+                .with(ApiProtocol.CSRF_HEADER, "outdated"));
         assertThat(fetch("").status()).isEqualTo(401);
     }
 
