@@ -245,7 +245,9 @@
   /** Draws only what is new: a screen reader would hear the same line again and again. */
   function found(news) {
     if (isOver() && news.state !== "ended" && news.state !== "left") return;
-    if (!lost && JSON.stringify(news) === JSON.stringify(state)) return;
+    state.memory = news.memory; // It changes often, so only the gauge is drawn again.
+    root.querySelector(".memory")?.replaceChildren(memoryUse());
+    if (!lost && JSON.stringify({ ...news, memory: undefined }) === JSON.stringify({ ...state, memory: undefined })) return;
     if (news.silentSince && !state.silentSince) looking = false;
     const wasLost = !!lost;
     lost = "";
@@ -406,6 +408,7 @@
       bar.append(element("a", { class: "home", href: state.portalUrl, title: t("portal"), "data-act": "portal", target: "_blank", rel: "noopener" }, mark(), element("span", { class: "portal" }, t("portal"))));
     bar.append(
       element("span", { class: `name ${lost || silent() ? "lost" : state.state}`, title: name }, name),
+      element("span", { class: "memory" }, memoryUse()),
       element("span", { class: "line", role: "status" }, line()),
     );
     if (silent()) bar.append(element("a", { class: "keep", href: state.startUrl, "data-act": "anew", ...restartTarget() }, t("anew")));
@@ -419,6 +422,14 @@
     }
     bar.append(button("other-side", "small", otherSide, arrows()), button("fold", "small", fold, chevron()));
     return bar;
+  }
+
+  /** JupyterLab shows the same in its status bar if it has jupyter-resource-usage. */
+  function memoryUse() {
+    const hasOwnGauge = labConfig.includes("@jupyter-server/resource-usage") && location.pathname.includes("/lab");
+    if (!state.memory || hasOwnGauge || outage()) return "";
+    const limit = (state.memory.limitBytes / 2 ** 30).toLocaleString(host.lang, { maximumFractionDigits: 2 });
+    return t("memory", { percent: state.memory.percent, limit });
   }
 
   function shareButton() {

@@ -101,6 +101,17 @@ record HostCheck(Path root) {
                 + "; to load these files and those of users, set sessions.editor-settings to true");
     }
 
+    private static Optional<String> importProblem(Path homes) {
+        try {
+            return Optional.of(HomeImport.unfinished(homes))
+                    .filter(users -> !users.isEmpty())
+                    .map(users -> "the import of these home directories has not finished: " + String.join(", ", users)
+                            + "; repeat `carrel home import`, or delete " + homes + "/.importing.USER");
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
     Optional<String> compilerProblem() {
         if (has("make") && has("gcc")) return Optional.empty();
         return Optional.of("R cannot compile packages without make and gcc; run: "

@@ -53,6 +53,7 @@ public final class JupyterDriver implements KindDriver {
                                     "home.py",
                                     "large_files.py",
                                     "previews.py",
+                                    "restarts.py",
                                     "startup.py",
                                     "settings.py",
                                     "settings_files.py",

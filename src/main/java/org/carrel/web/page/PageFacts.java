@@ -425,5 +425,9 @@ public interface PageFacts {
             @Nullable WorkspaceInfo workspace,
             boolean offersRestart,
             @Nullable String apiUrl,
-            boolean usesFormerHome) {}
+            boolean usesFormerHome,
+            @Nullable MemoryGauge memory) {}
+
+    /// @param percent the share of an editor's memory limit that is in use
+    record MemoryGauge(long percent, long limitBytes) {}
 }

@@ -21,6 +21,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.session.ProgressFeed;
+import org.carrel.web.page.PageFacts.MemoryGauge;
 import org.carrel.web.page.PageFacts.ToolbarState;
 import org.carrel.web.rest.Banners;
 import org.carrel.web.rest.SessionMapper;
@@ -99,7 +100,19 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, SessionActio
                         && verdict.isPresent()
                         && view.sample(session.id()).filter(Sample::isOutdated).isPresent(),
                 lookup.catalog().apiPathOf(session).map(portal::concat).orElse(null),
-                own && session.state() instanceof SessionState.Ready && !actions.isCurrent(session));
+                own && session.state() instanceof SessionState.Ready && !actions.isCurrent(session),
+                verdict.flatMap(_ -> memoryGauge(session, view)).orElse(null));
+    }
+
+    /// RStudio has its own gauge. Whole percentages keep small changes from causing an event.
+    private Optional<MemoryGauge> memoryGauge(Session session, View view) {
+        long limit = lookup.appOf(session)
+                .filter(app -> DeepLink.isEditor(app) && !app.kind().value().equals("rstudio"))
+                .filter(app -> app.choices().validationError(session.chosen()).isEmpty())
+                .map(app -> app.withSelection(session.chosen()).limits().memoryBytes())
+                .orElse(0L);
+        if (limit <= 0) return Optional.empty();
+        return view.sample(session.id()).map(sample -> new MemoryGauge(sample.memoryBytes() * 100 / limit, limit));
     }
 
     private List<String> roles(Session session, RequestHead head) {

@@ -9,13 +9,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
 import org.carrel.domain.app.App;
+import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.EngineOptions;
+import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.Resources;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -81,6 +86,27 @@ class ToolbarPagesTest {
                 .contains("\"stopsAt\":\"2026-11-22T10:05:00Z\"")
                 .contains("\"appTitle\":\"Old Faithful\"")
                 .contains("\"portalUrl\":\"http://localhost:8080/\"");
+    }
+
+    @Test
+    void only_an_editor_with_a_memory_limit_has_a_gauge() {
+        fixture.agent.observe(session.id(), 0, new IdleVerdict.Warn("nobody used it", FakeAgent.NOW.plusSeconds(300)));
+        assertThat(text(ada.send(at("GET", "/.carrel/state").fetch()))).doesNotContain("limitBytes");
+        App editor = new App(
+                session.app(),
+                new KindId("vscode"),
+                "VS Code",
+                "",
+                Optional.empty(),
+                List.of(),
+                Map.of(),
+                new Resources(500, 1 << 28),
+                Audience.EVERYBODY,
+                IdlePolicy.DEFAULT,
+                App.DEFAULT_START_TIMEOUT);
+        fixture.agent.redefine(editor.withLaunching(editor.launching().withMemoryLimit(1L << 30)));
+        assertThat(text(ada.send(at("GET", "/.carrel/state").fetch())))
+                .contains("\"percent\":11", "\"limitBytes\":1073741824");
     }
 
     @Test
