@@ -387,7 +387,9 @@ class RewriteTest {
                 .containsOnly(new ProxyFailure.SignedInAgain());
         assertThat(backend.connections()).isZero();
         own("/auth-sign-in?appUri=%2F", "");
-        assertThat(backend.connections()).as("the app has rejected the credential").isOne();
+        assertThat(backend.connections())
+                .as("the app has rejected the credential")
+                .isOne();
     }
 
     private void post(String path, String lines) throws IOException {

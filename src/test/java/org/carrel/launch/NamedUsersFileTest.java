@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 class NamedUsersFileTest {
     @Test
     void a_list_that_is_too_long_for_a_startup_file_is_shortened() {
-        List<UserId> users =
-                IntStream.range(0, 10_000).mapToObj(i -> new UserId("student" + i)).toList();
+        List<UserId> users = IntStream.range(0, 10_000)
+                .mapToObj(i -> new UserId("student" + i))
+                .toList();
         Map<String, String> files = ProcessSpec.validateFiles(Map.of(NamedUsersFile.NAME, NamedUsersFile.text(users)));
         List<UserId> named = NamedUsersFile.read(files).toList();
         assertThat(named).hasSizeGreaterThan(5_000).isEqualTo(users.subList(0, named.size()));

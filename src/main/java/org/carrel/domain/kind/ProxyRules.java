@@ -149,7 +149,8 @@ public record ProxyRules(
     /// Returns whether the path is the workload's own sign-in page. The page is named like the sign-out path, so
     /// the rules from an older node are enough to find it.
     public boolean isSignIn(String path) {
-        return signOut.isPresent() && signOut.get().replace("sign-out", "sign-in").equals(path);
+        return signOut.isPresent()
+                && signOut.get().replace("sign-out", "sign-in").equals(path);
     }
 
     /// Returns whether other users may join a session that is served on the portal's host. The pages of an app

@@ -177,7 +177,8 @@ record FramePages(
         Optional<Principal> owner = user(head, app.get())
                 .filter(principal -> AccessPolicy.owns(principal.user(), session.orElseThrow(), lookup.users()));
         if (owner.isPresent()) return handOver.authorize(request, owner.get());
-        if (!Navigation.isCrossOrigin(head)) return PageWriter.redirect(302, APP + app.get().id());
+        if (!Navigation.isCrossOrigin(head))
+            return PageWriter.redirect(302, APP + app.get().id());
         // Safari 26.2 omits partitioned cookies after redirects across sites (WebKit bug 306194). The user would get
         // the sign-in button again and again, so a page of the portal repeats the request once.
         PageModel retry = model(app.get(), "entering").withRefresh(Navigation.target(head), Duration.ZERO);

@@ -34,8 +34,8 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
     private static final String NEIGHBOR = "neighbor";
     private static final int NEIGHBOR_PORT = 8901;
     private static final int SERVICE_PORT = 8902;
-    private static final String DASH = "import dash; app = dash.Dash(__name__);"
-            + " app.layout = dash.html.Div('from Dash'); app.run(port=%d)\n";
+    private static final String DASH =
+            "import dash; app = dash.Dash(__name__);" + " app.layout = dash.html.Div('from Dash'); app.run(port=%d)\n";
     /// Serves the same text on a loopback port and on a Unix socket.
     private static final String PLAIN = """
             import http.server, socketserver, sys, threading

@@ -114,9 +114,6 @@ class NamesContractTest {
     private static void nbgrader(Sitting sitting, String directory, String arguments) throws Exception {
         String bin = Objects.requireNonNull(System.getProperty("carrel.nbgrader"), "the parameter nbgrader is missing");
         String command = "cd %s; PATH=%s:$PATH nbgrader %s; echo status $?".formatted(directory, bin, arguments);
-        assertThat(sitting.shell(command))
-                .as(arguments)
-                .endsWith("status 0")
-                .doesNotContain("| WARNING]", "| ERROR]");
+        assertThat(sitting.shell(command)).as(arguments).endsWith("status 0").doesNotContain("| WARNING]", "| ERROR]");
     }
 }

@@ -70,8 +70,12 @@ class SafeStartContractTest {
             assertThat(sitting.evaluate(editor.language.variable("CLASS"))).isEqualTo("stats");
             assertThat(sitting.awaitNotice("Safe start")).contains(file);
         });
-        visit(user, editor, "", sitting -> assertThat(sitting.evaluate(editor.language.variable("OWN")))
-                .isEqualTo("yes"));
+        visit(
+                user,
+                editor,
+                "",
+                sitting -> assertThat(sitting.evaluate(editor.language.variable("OWN")))
+                        .isEqualTo("yes"));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)

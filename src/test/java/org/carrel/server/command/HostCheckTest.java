@@ -103,8 +103,7 @@ class HostCheckTest {
                 IdlePolicy.DEFAULT,
                 App.DEFAULT_START_TIMEOUT));
         assertThat(check.ignoredSettingsProblem(apps)).isEmpty();
-        List<String> files =
-                List.of("etc/jupyter/jupyter_server_config.py", "srv/course/jupyter_notebook_config.json");
+        List<String> files = List.of("etc/jupyter/jupyter_server_config.py", "srv/course/jupyter_notebook_config.json");
         for (String file : files) write(file, "");
         assertThat(check.ignoredSettingsProblem(apps).orElseThrow()).contains(files);
     }

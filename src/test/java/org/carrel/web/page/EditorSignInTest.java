@@ -71,7 +71,8 @@ class EditorSignInTest {
     @EnumSource(Mode.class)
     void the_next_users_sign_in_ends_an_editor_that_has_outlasted_the_portal_cookie(Mode mode) throws IOException {
         outlastPortalCookie(mode);
-        TestRequest kept = browser.withCookies(PortalTestBrowser.requestFor(editor).fetch());
+        TestRequest kept =
+                browser.withCookies(PortalTestBrowser.requestFor(editor).fetch());
         browser.signIn("ben");
         assertThat(fixture.send(kept).status()).isEqualTo(401);
     }
@@ -158,7 +159,8 @@ class EditorSignInTest {
     }
 
     private Answer.Whole fetch(String path) {
-        return browser.send(PortalTestBrowser.requestFor(URI.create(editor + path)).fetch());
+        return browser.send(
+                PortalTestBrowser.requestFor(URI.create(editor + path)).fetch());
     }
 
     private static final class AnyLease implements Lease {

@@ -134,8 +134,7 @@ class StartPagesTest {
     void the_waiting_page_offers_a_safe_start_only_for_an_editor() {
         offerJupyter("lab", Audience.EVERYBODY);
         ada.send(TestRequest.get("/app/lab").navigation());
-        assertThat(text(ada.visit("/wait/" + onlySession().id())))
-                .contains("\"safeUrl\":\"/app/lab?carrel-safe=1\"");
+        assertThat(text(ada.visit("/wait/" + onlySession().id()))).contains("\"safeUrl\":\"/app/lab?carrel-safe=1\"");
         String other = header(ada.send(TestRequest.get("/app/faithful").navigation()), "Location");
         assertThat(text(ada.visit(other))).doesNotContain("carrel-safe");
     }

@@ -145,9 +145,11 @@ public record Rosters(
     /// Returns the members of the user's courses who have a name in the user's sessions. Students are not named
     /// to each other, because only the staff may see the class list.
     public Stream<UserId> namedFor(UserId user) {
-        return enrollmentsOf(user).flatMap(own -> roleOf(user, own).stream()
-                .flatMap(role -> (role == CourseRole.STUDENT ? staff(own.course()) : members(own.course())).stream())
-                .map(CourseMember::user));
+        return enrollmentsOf(user)
+                .flatMap(own -> roleOf(user, own).stream()
+                        .flatMap(role ->
+                                (role == CourseRole.STUDENT ? staff(own.course()) : members(own.course())).stream())
+                        .map(CourseMember::user));
     }
 
     /// Returns whether the session runs one of the course's apps for one of its students.
