@@ -197,9 +197,8 @@ with_editors() {
     need_root
     case $parameters in *' -Dcarrel.editors='*) ;; *) need_rstudio ;; esac
     need_packages node-xterm python3-ipykernel python3-pip r-base-dev r-recommended
-    need_conda jupyterlab jupyterlab
     need_conda code-server code-server
-    "$@" "jupyter=$CACHE/jupyterlab/bin/jupyter-lab" "vscode=$CACHE/code-server/bin/code-server"
+    "$@" "workbench=$CACHE/workbench" "vscode=$CACHE/code-server/bin/code-server"
 }
 
 follow_tutorial() { # the arguments of the script, after its directory

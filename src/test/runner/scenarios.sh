@@ -10,7 +10,7 @@ RECORDERS='record-release survival-picture'
 SERIAL='ordinary-week sleep swap full-node random-faults
 kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines-mixed
 package tutorial tutorial-hardened setup from-jupyterhub
-editors rstudio rstudio-class rstudio-drain
+editors editor-settings editor-tools rstudio rstudio-class rstudio-drain
 pins pin-chain'
 # These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
 ALONE='arm64 class-start cluster-burst engine-overhead rserve-queue warm-sessions'
@@ -279,19 +279,25 @@ scenario_demo() {
 
 # Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
 scenario_editors() {
-    with_editors junit SecretsPageTest,EditorContractTest,SettingsContractTest,SafeStartContractTest,UnsavedTextTest ||
-        return
-    need_packages python3-jupyter-server python3-aiohttp
-    need_conda previews jupyterlab jupyter-server-proxy dash streamlit distributed bokeh
-    need_conda jupyter-collaboration jupyterlab jupyter-collaboration
-    need_conda nbgrader nbgrader
-    with_editors junit EditorPreviewsTest,UsersWorkTest,NamesContractTest "previews=$CACHE/previews" \
-        "collaborative=$CACHE/jupyter-collaboration/bin/jupyter-lab" "nbgrader=$CACHE/nbgrader/bin" || return
+    with_editors junit SecretsPageTest,EditorContractTest,UnsavedTextTest || return
     # A content host needs a server without a wildcard domain.
     case $parameters in
         *' -Dcarrel.origin='*) ;;
         *) with_editors junit EditorContractTest,UnsavedTextTest origin=content ;;
     esac
+}
+
+# Check the editors' settings files, the safe start and ten public reports. The parameters are those of the scenario editors.
+scenario_editor_settings() { with_editors junit SettingsContractTest,SafeStartContractTest,PublicReportsTest; }
+
+# Check previews, collaboration and nbgrader in the editors. The parameters are those of the scenario editors.
+scenario_editor_tools() {
+    need_packages python3-jupyter-server python3-aiohttp
+    need_conda previews python=3.13 dash streamlit distributed bokeh
+    need_conda jupyter-collaboration jupyterlab jupyter-collaboration
+    need_conda nbgrader nbgrader
+    with_editors junit EditorPreviewsTest,UsersWorkTest,NamesContractTest "previews=$CACHE/previews" \
+        "collaborative=$CACHE/jupyter-collaboration/bin/jupyter-lab" "nbgrader=$CACHE/nbgrader/bin"
 }
 
 # Follow a class through several days on a server from `carrel setup`. The parameters are those of the scenario editors.

@@ -1,5 +1,7 @@
 package org.carrel.e2e.editors;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +10,8 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,8 +30,14 @@ import org.carrel.base.http.client.ServerAddress;
 import org.carrel.e2e.NamespacePortForwarder;
 import org.carrel.e2e.PortalSignInSteps;
 import org.carrel.e2e.RunningCarrel;
+import org.carrel.server.host.SystemPackages;
+import org.carrel.server.workbench.InstallHost;
+import org.carrel.server.workbench.Workbench;
+import org.carrel.server.workbench.WorkbenchInstaller;
+import org.carrel.session.kind.JupyterDriver;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
+import org.carrel.support.FakeApt;
 import org.carrel.support.ProgramJar;
 import org.carrel.support.TinyPackages;
 
@@ -53,14 +63,23 @@ final class ClassServer implements AutoCloseable {
 
     ClassServer() throws IOException {}
 
+    interface Visit {
+        void run(Sitting sitting) throws Exception;
+    }
+
     void setUp() throws Exception {
+        setUp("");
+    }
+
+    /// @param settings more lines for the server's settings file
+    void setUp(String settings) throws Exception {
         installPrograms();
         new TinyPackages(machine.path(REPOSITORY)).add("own").add("course");
         Files.writeString(
                 machine.path(SETTINGS),
                 Files.readString(Path.of("examples/carrel.yaml"))
                         + "publishing: {cran: %1$s, pypi: %1$s}\n".formatted(REPOSITORY) + "teaching: {users: ["
-                        + Homework.LECTURER + "]}\n");
+                        + Homework.LECTURER + "]}\n" + settings);
         String mode =
                 Origin.selected().contains(Origin.CONTENT) ? "CONTENT_HOST=" + CONTENT_HOST : "DOMAIN=*." + DOMAIN;
         machine.run("echo 'CARREL_SESSIONS_" + mode + "' >>/etc/default/carrel");
@@ -78,11 +97,25 @@ final class ClassServer implements AutoCloseable {
         Files.writeString(machine.path("/usr/local/bin/carrel"), carrel);
         // The machine has no network, and the scenario has installed the packages that setup asks for.
         machine.run("chmod 755 /usr/local/bin/carrel; rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/*");
-        // Setup would prefer the workbench of a demo that has run on the host to the scenario's JupyterLab.
-        machine.run("rm -rf /opt/carrel-workbench");
-        for (String parameter : List.of("jupyter", "vscode", "rstudio"))
+        machine.run("rm -rf %1$s; mkdir %1$s; ln -s '%2$s' %1$s/current"
+                .formatted(JupyterDriver.WORKBENCH, cachedWorkbench()));
+        for (String parameter : List.of("vscode", "rstudio"))
             if (System.getProperty("carrel." + parameter) instanceof String program)
                 machine.run("ln -sf '" + program + "' /usr/local/bin/");
+    }
+
+    /// Runs setup's installer outside the machine, which has no network. Later runs reuse the result.
+    private static Path cachedWorkbench() throws Exception {
+        Path root = Files.createDirectories(Path.of(System.getProperty("carrel.workbench")));
+        Workbench workbench = Workbench.ofMachine(root);
+        var packages = new SystemPackages(new FakeApt(true), System.out::println);
+        // Another scenario may be installing at the same time.
+        try (FileChannel lock = FileChannel.open(root.resolve("lock"), CREATE, WRITE);
+                FileLock _ = lock.lock()) {
+            new WorkbenchInstaller(new InstallHost(root, System.getenv(), packages, System.out::println), workbench)
+                    .installOrUpdate();
+        }
+        return workbench.directory().resolve("current").toRealPath();
     }
 
     private Path appFile(String app) {
@@ -112,9 +145,8 @@ final class ClassServer implements AutoCloseable {
         Files.writeString(machine.path(file), isR ? TinyPackages.renvLock("course") : "course==1.0\n");
         // JupyterLab has its own Python, which the guide says to link into /opt/python.
         String link = """
-                bin=$(dirname "$(readlink /usr/local/bin/jupyter-lab)")
-                version=$("$bin/python3" -V | cut -d' ' -f2)
-                mkdir -p /opt/python && ln -sfn "${bin%/*}" "/opt/python/$version"
+                version=$(/opt/carrel-workbench/current/bin/python3 -V | cut -d' ' -f2)
+                mkdir -p /opt/python && ln -sfn /opt/carrel-workbench/current "/opt/python/$version"
                 """;
         String build = "carrel environment " + editor.app + " " + file;
         machine.run(editor == Editor.JUPYTERLAB ? link + build + " --for-version ${version%.*}" : build);
@@ -159,6 +191,16 @@ final class ClassServer implements AutoCloseable {
         };
         assertThat(sitting.page.url()).contains(host);
         return sitting;
+    }
+
+    /// Opens the editor on the first origin, and stops its session after the visit.
+    void visit(String user, Editor editor, String query, Visit visit) throws Exception {
+        Sitting sitting = open(user, editor, Origin.selected().getFirst(), query);
+        try (sitting) {
+            visit.run(sitting);
+        } finally {
+            stop(sitting.id);
+        }
     }
 
     /// Signs in with a new browser profile, and opens a page of the portal.

@@ -152,6 +152,10 @@ public enum Editor {
                 : List.of(values());
     }
 
+    static List<Editor> selectedOf(Editor... editors) {
+        return selected().stream().filter(List.of(editors)::contains).toList();
+    }
+
     /// Prepares a page on which the editor has just loaded.
     void prepare(Page page) {}
 

@@ -23,11 +23,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The part of the editors' contract about the web apps that a user starts.
 @Needs({Needs.Thing.ROOT, Needs.Thing.CHROMIUM})
-@LongScenario("editors")
+@LongScenario("editor-tools")
 @ParameterizedClass
 @MethodSource("cases")
 record EditorPreviewsTest(Editor editor, Origin origin) {
-    /// A conda environment with JupyterLab, its proxy and the frameworks.
+    /// A conda environment with the frameworks, for the Python of the workbench.
     private static final String TOOLS = System.getProperty("carrel.previews", "");
 
     private static final String APPS = "/opt/previews/";
@@ -79,14 +79,12 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
         for (var file : FILES.entrySet()) Files.writeString(server.machine.path(APPS + file.getKey()), file.getValue());
         // Debian has no package of the proxy, so its notebook borrows the modules and the menu entry.
         server.machine.run("""
-                packages=$(%1$s/bin/python -c 'import site; print(site.getsitepackages()[0])')
-                ln -s $packages/jupyter_server_proxy $packages/simpervisor %2$s
-                mkdir -p %2$s/nbextensions /etc/jupyter/nbconfig/tree.d
-                ln -s $packages/jupyter_server_proxy/static %2$s/nbextensions/jupyter_server_proxy
+                packages=$(echo /opt/carrel-workbench/current/lib/python3.??/site-packages)
+                ln -s $packages/jupyter_server_proxy $packages/simpervisor %1$s
+                mkdir -p %1$s/nbextensions /etc/jupyter/nbconfig/tree.d
+                ln -s $packages/jupyter_server_proxy/static %1$s/nbextensions/jupyter_server_proxy
                 echo '{"load_extensions": {"jupyter_server_proxy/tree": true}}' >/etc/jupyter/nbconfig/tree.d/proxy.json
-                """.formatted(TOOLS, APPS));
-        // As in the workbench, only Carrel turns the proxy on.
-        server.machine.run("rm -f " + TOOLS + "/etc/jupyter/*_config.d/jupyter-server-proxy.json");
+                """.formatted(APPS));
 
         String plain = "kind: web\ncommand: [/usr/bin/python3, " + APPS + "plain.py, '%d', '{socket}']\n";
         Files.writeString(
@@ -107,14 +105,8 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
 
     @BeforeParameterizedClassInvocation
     static void openSession(Editor editor, Origin origin) throws Exception {
-        String kind = switch (editor) {
-            case JUPYTERLAB -> "kind: jupyter\ncommand: [" + TOOLS + "/bin/jupyter-lab]\n";
-            case NOTEBOOK -> "kind: jupyter\ncommand: [jupyter-notebook]\n";
-            case VSCODE -> "kind: vscode\n";
-            case RSTUDIO -> "kind: rstudio\n";
-        };
         String paths = editor == Editor.NOTEBOOK ? ", PYTHONPATH: %1$s, JUPYTER_PATH: %1$s".formatted(APPS) : "";
-        server.addApp(editor.app, kind + "memory-limit: 2G\nenv: {TENSORBOARD_PROXY_URL: own" + paths + "}\n");
+        server.configure(editor, "memory-limit: 2G\nenv: {TENSORBOARD_PROXY_URL: own" + paths + "}\n");
         String user = (editor + "." + origin).toLowerCase(Locale.ROOT);
         server.enroll(List.of(user));
         sitting = server.open(user, editor, origin, "");
@@ -176,7 +168,8 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
     @Test
     void dash_appears_below_its_cell() throws Exception {
         assumeTrue(editor == Editor.JUPYTERLAB);
-        sitting.submit(DASH.formatted(8061));
+        sitting.submit("import glob, sys; sys.path += glob.glob('" + TOOLS + "/lib/python3.??/site-packages'); "
+                + DASH.formatted(8061));
         Sitting.withScreenshots(
                 sitting.page,
                 () -> sitting.page

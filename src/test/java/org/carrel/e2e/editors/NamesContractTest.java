@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Checks who has a name in the terminal of each editor. Every student joins the course, and gets a uid,
 /// while the lecturer's session is running. The parameter `nbgrader` is the directory of that program.
 @Needs({Needs.Thing.ROOT, Needs.Thing.CHROMIUM})
-@LongScenario("editors")
+@LongScenario("editor-tools")
 class NamesContractTest {
     private static final String CLASSMATE = "abe";
     private static final String STRANGER = "otto";

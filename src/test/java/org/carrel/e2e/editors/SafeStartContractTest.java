@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks with the real editors that a user's own files cannot lock the user out (docs/adr/0148).
 @Needs({Needs.Thing.ROOT, Needs.Thing.CHROMIUM})
-@LongScenario("editors")
+@LongScenario("editor-settings")
 class SafeStartContractTest {
     private static final Origin ORIGIN = Origin.selected().getFirst();
 

@@ -15,26 +15,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that each editor follows its own settings files, and knows the session's memory limit.
 @Needs({Needs.Thing.ROOT, Needs.Thing.CHROMIUM})
-@LongScenario("editors")
+@LongScenario("editor-settings")
 class SettingsContractTest {
     private static final String LIMIT = "memory-limit: 1G\n";
 
     private static ClassServer server;
 
     static List<Editor> jupyters() {
-        return selected(Editor.JUPYTERLAB, Editor.NOTEBOOK);
+        return Editor.selectedOf(Editor.JUPYTERLAB, Editor.NOTEBOOK);
     }
 
     static List<Editor> rstudio() {
-        return selected(Editor.RSTUDIO);
+        return Editor.selectedOf(Editor.RSTUDIO);
     }
 
     static List<Editor> vsCode() {
-        return selected(Editor.VSCODE);
-    }
-
-    private static List<Editor> selected(Editor... editors) {
-        return Editor.selected().stream().filter(List.of(editors)::contains).toList();
+        return Editor.selectedOf(Editor.VSCODE);
     }
 
     @BeforeAll

@@ -22,10 +22,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Checks that Carrel distinguishes a user's work from what an editor does by itself. The parameter
 /// `collaborative` names a JupyterLab that has `jupyter-collaboration`.
 @Needs({Needs.Thing.ROOT, Needs.Thing.CHROMIUM})
-@LongScenario("editors")
+@LongScenario("editor-tools")
 class UsersWorkTest {
     /// Longer than the interval of presence messages and that of Carrel's samples together.
     private static final Duration QUIET = Duration.ofSeconds(40);
+
+    private static final String COLLABORATIVE = System.getProperty("carrel.collaborative", "");
 
     private static ClassServer server;
 
@@ -37,8 +39,6 @@ class UsersWorkTest {
     static void setUp() throws Exception {
         server = new ClassServer();
         server.setUp();
-        if (System.getProperty("carrel.collaborative") instanceof String program)
-            server.machine.run("ln -sf '" + program + "' /usr/local/bin/");
     }
 
     @AfterAll
@@ -52,11 +52,13 @@ class UsersWorkTest {
     void only_the_users_work_keeps_a_session_and_is_recovered(Editor editor) throws Exception {
         String user = editor.name().toLowerCase(Locale.ROOT) + ".user";
         server.enroll(List.of(user));
-        server.configure(editor, "sleep: never\n");
+        if (editor == Editor.JUPYTERLAB)
+            server.addApp(editor.app, "kind: jupyter\nsleep: never\ncommand: [" + COLLABORATIVE + "]\n");
+        else server.configure(editor, "sleep: never\n");
         String id;
         try (Sitting sitting = server.open(user, editor, Origin.selected().getFirst(), "")) {
             id = sitting.id;
-            if (editor == Editor.JUPYTERLAB && System.getProperty("carrel.collaborative") != null)
+            if (editor == Editor.JUPYTERLAB)
                 assertThat(sitting.page.content()).contains("@jupyter/collaboration-extension");
             sitting.shell("echo work >thesis.txt");
             assertThat(sitting.evaluate("6 * 7")).isEqualTo("42");
