@@ -89,11 +89,9 @@ public final class OriginHandover {
                 .map(portal -> signIn(portal, target, head));
     }
 
-    /// A frame on another site has separate storage, which a page of Carrel cannot be relied on to clear.
     private Redemption signIn(SignedIn portal, Origin target, RequestHead head) {
         String user = Secrets.digest(portal.user().value());
-        boolean isShared = target.equals(Origin.CONTENT_HOST) && !AuthCookies.isFrame(head);
-        return isShared && !isLastUser(user, head)
+        return target.equals(Origin.CONTENT_HOST) && !isLastUser(user, head)
                 ? new Redemption(
                         AuthCookies.clear(head.scheme(), AuthCookies.SESSION),
                         Optional.of(signer.sign(LAST_USER_PURPOSE, user)))

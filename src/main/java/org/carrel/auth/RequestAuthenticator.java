@@ -226,13 +226,14 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
         });
     }
 
-    /// The frame cookie is valid only for sessions, never for the portal's pages or API.
+    /// The frame cookie is valid only for sessions, never for the portal's pages or API. The content host
+    /// ignores it too, because a previous user's tab could send it (ADR 144).
     private Optional<Identity> byFrameCookie(RequestHead head, Origin origin) {
         Optional<SignedIn> fromCookie = switch (origin) {
             case Origin.BelowPortal _ -> frames.read(head).map(FrameCookie.Framed::signedIn);
-            case Origin.OfSession _, Origin.OfContentHost _ ->
+            case Origin.OfSession _ ->
                 AuthCookies.find(head, AuthCookies.FRAME).one().flatMap(value -> origins.read(value, origin, head));
-            case Origin.OfPortal _, Origin.OfService _ -> Optional.empty();
+            case Origin.OfPortal _, Origin.OfService _, Origin.OfContentHost _ -> Optional.empty();
         };
         return fromCookie
                 .filter(signedIn -> matchesProxyIdentity(signedIn, head))

@@ -17,6 +17,7 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.placement.ExpectedWait;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.route.Destination;
+import org.carrel.domain.route.Origin;
 import org.carrel.domain.route.SafePath;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -194,10 +195,11 @@ record FramePages(
         RequestHead head = request.head();
         Optional<App> embedded = lookup.findSession(destination.id())
                 .flatMap(it -> lookup.findEmbeddableApp(it.app().value()));
-        if (embedded.isEmpty())
-            return failure instanceof ProxyFailure.Unauthenticated || failure instanceof Verdict.Absent
-                    ? Optional.of(newWindowPage(head, SafePath.orRoot(Navigation.target(head)), web))
-                    : Optional.empty();
+        boolean needsSignIn = failure instanceof ProxyFailure.Unauthenticated || failure instanceof Verdict.Absent;
+        // Only a window can clear the content host for a new user, so a frame never signs in there (ADR 144).
+        if (needsSignIn && (embedded.isEmpty() || destination.origin().equals(Origin.CONTENT_HOST)))
+            return Optional.of(newWindowPage(head, SafePath.orRoot(Navigation.target(head)), web));
+        if (embedded.isEmpty()) return Optional.empty();
         App app = embedded.get();
         String start = portal + APP + app.id();
         Function<String, PageModel> model =

@@ -8,15 +8,18 @@ import static org.carrel.web.page.PortalPagesFixture.text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.base.http.Answer;
+import org.carrel.domain.app.Audience;
 import org.carrel.domain.route.ContentHost;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,25 @@ class ContentHostHandoverTest {
     }
 
     @Test
+    void a_frame_opens_a_window_instead_of_signing_the_next_user_in() {
+        Audience embedded = Audience.EVERYBODY.embeddedIn(List.of("https://courses.example.org"));
+        fixture.agent.redefine(FakeAgent.app(bens.app().value(), "Editor", embedded));
+        browser.cookies(HOST).remove("carrel_session");
+        browser.signIn("ben");
+        assertThat(text(frame(bens))).contains("<main class=\"window\">");
+
+        clear(visit(bens), "http://" + AUTHORITY);
+        visit(bens);
+        assertThat(text(frame(bens))).isEqualTo(FORWARDED);
+    }
+
+    @Test
+    void a_frame_cookie_signs_nobody_in() {
+        browser.cookies(HOST).put("carrel_frame", browser.cookies(HOST).remove("carrel_session"));
+        assertThat(fetch(adas, "").status()).isEqualTo(401);
+    }
+
+    @Test
     void the_same_user_keeps_the_browsers_storage() {
         browser.cookies(HOST).remove("carrel_session");
         assertThat(text(visit(adas))).isEqualTo(FORWARDED);
@@ -113,6 +135,15 @@ class ContentHostHandoverTest {
 
     private Answer.Whole visit(Session session) {
         return browser.visit("http://" + AUTHORITY + "/s/" + session.id() + "/");
+    }
+
+    private Answer.Whole frame(Session session) {
+        return browser.send(TestRequest.get("/s/" + session.id() + "/")
+                .at("http", AUTHORITY)
+                .with("Sec-Fetch-Site", "same-site")
+                .with("Sec-Fetch-Mode", "navigate")
+                .with("Sec-Fetch-Dest", "iframe")
+                .with("Accept", "text/html"));
     }
 
     private Answer.Whole fetch(Session session, String path) {
