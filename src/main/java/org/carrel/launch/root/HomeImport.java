@@ -32,7 +32,7 @@ public final class HomeImport {
     /// The file in `.labels` that keeps two imports from using the same directory.
     private static final String LOCK = ".import-lock";
 
-    private static final String PARTIAL = ".importing.";
+    static final String PARTIAL = ".importing.";
 
     private final Path homes;
     private final HomesStorage storage;

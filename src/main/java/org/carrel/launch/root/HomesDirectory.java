@@ -254,6 +254,7 @@ public final class HomesDirectory implements StoredCopies {
             Path files = files(copy);
             HomeLabel label = copy.label();
             boolean isFolder = copy.kind() == Kind.HOME && hasMembers(copy.user());
+            if (copy.kind() == Kind.HOME) setAsidePartialImport(copy.user(), label);
             if (isAccountGone && copy.kind() == Kind.HOME && !isFolder && isOfSystemAccount(files)) return false;
             if (copy.kind() == Kind.HOME && folders.isMounted(copy.user()))
                 throw new IOException(files + " is an outdated copy on its own file system; save its newer files,"
@@ -272,6 +273,12 @@ public final class HomesDirectory implements StoredCopies {
             if (copy.kind() == Kind.HOME) folders.forget(copy.user());
             return true;
         });
+    }
+
+    /// Sets aside the files of an interrupted import as a redundant copy, because the source still has them. No
+    /// later import would delete them once the home has left its user or this node.
+    private void setAsidePartialImport(Owner user, HomeLabel home) throws IOException {
+        moveAside(user, homes.resolve(HomeImport.PARTIAL + user), HomeLabel.NONE, home.accountOnly());
     }
 
     /// Returns whether a system account owns the files. Such files are also used outside Carrel, and the setting
@@ -300,6 +307,7 @@ public final class HomesDirectory implements StoredCopies {
     void setAside(Owner user, boolean isRedundant) throws IOException {
         labels.locked(user, () -> {
             HomeLabel account = labels.read(user.value()).accountOnly();
+            setAsidePartialImport(user, account);
             // If the user's system account has another name, `<homes>/<user>` may be somebody else's home.
             Path home = GroupFolder.isOwner(user) ? folders.homeOf(user) : homePaths.of(user);
             if (!folders.isMounted(user))

@@ -46,6 +46,18 @@ class HomesDirectoryTest {
         assertThat(home).isEmptyDirectory();
     }
 
+    @Test
+    void an_interrupted_import_is_deleted_with_the_files_of_a_removed_user() throws Exception {
+        HomesDirectory directory = directory(FileOwner.self());
+        Files.writeString(Files.createDirectory(homes.resolve(".importing.ada")).resolve("thesis"), "dear");
+        directory.relabel(directory.find(ADA, Kind.HOME), HomeLabel.NONE.with(ACCOUNT));
+        directory.hold(directory.find(ADA, Kind.HOME), true);
+        assertThat(HomeImport.unfinished(homes)).isEmpty();
+        assertThat(new AsideDirectories(directory, true).formerCopies())
+                .extracting(StoredCopy::label)
+                .containsExactly(HomeLabel.NONE.with(ACCOUNT));
+    }
+
     private HomesDirectory directory(FileOwner ofAda) throws Exception {
         return new HomesDirectory(
                 homes, true, FileOwner.self(), _ -> ofAda, _ -> homes.resolve("alovelace"), new FileTimeouts());
