@@ -42,7 +42,7 @@ import org.carrel.launch.storage.StoredCopies;
 ///
 /// | name | content |
 /// |---|---|
-/// | `<user>` | The user's home. The home of a system account may have another name. |
+/// | `<user>` | The user's home. The home of a system account may have another name, or be nested. |
 /// | `.replica.<user>` | See `ReplicaDirectory`. |
 /// | `.aside.<user>.<time>` | A former home or replica, which only root can enter. If it has a label, it waits to be
 /// returned to its owner. |
@@ -310,12 +310,31 @@ public final class HomesDirectory implements StoredCopies {
             setAsidePartialImport(user, account);
             // If the user's system account has another name, `<homes>/<user>` may be somebody else's home.
             Path home = GroupFolder.isOwner(user) ? folders.homeOf(user) : homePaths.of(user);
+            Path into = GroupFolder.isOwner(user) ? homes : stagingFor(home);
             if (!folders.isMounted(user))
-                moveAside(user, home, HomeLabel.NONE, isRedundant ? account : displaced(account));
+                moveAside(user, home, into, HomeLabel.NONE, isRedundant ? account : displaced(account));
             folders.forget(user);
             labels.write(user.value(), HomeLabel.NONE);
             return true;
         });
+    }
+
+    /// Sets files aside that cannot become the user's home.
+    void keepAside(Owner user, Path files, HomeLabel label) throws IOException {
+        moveAside(user, files, HomeLabel.NONE, displaced(label));
+    }
+
+    /// Returns the directory in which a home is unpacked and set aside. A rename cannot cross mounts, so a
+    /// nested home on another mount uses its own parent.
+    Path stagingFor(Path home) throws IOException {
+        Path parent = home.resolveSibling("");
+        if (parent.equals(homes) || Files.notExists(parent) || !folders.hasOwnMount(parent)) return homes;
+        try {
+            Starter.requireOnlyRootWrites(parent);
+        } catch (IllegalArgumentException unsafe) {
+            throw new IOException(unsafe.getMessage(), unsafe);
+        }
+        return parent;
     }
 
     /// Moves a group folder that has arrived as a home to its own path, and sets aside what was there.
@@ -381,16 +400,21 @@ public final class HomesDirectory implements StoredCopies {
     /// @param label `HomeLabel.NONE`, unless the directory's owner is to get it back
     /// @param accountLabel see `AsideDirectories.accountLabel`. A lineage prevents the redundant mark
     private void moveAside(Owner user, Path directory, HomeLabel label, HomeLabel accountLabel) throws IOException {
+        moveAside(user, directory, homes, label, accountLabel);
+    }
+
+    private void moveAside(Owner user, Path directory, Path into, HomeLabel label, HomeLabel accountLabel)
+            throws IOException {
         if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) return;
         Instant time = Instant.now();
-        while (Files.exists(homes.resolve(ASIDE + user + "." + TIME.format(time)), LinkOption.NOFOLLOW_LINKS))
+        while (Files.exists(into.resolve(ASIDE + user + "." + TIME.format(time)), LinkOption.NOFOLLOW_LINKS))
             time = time.plusMillis(1);
         String name = ASIDE + user + "." + TIME.format(time);
         labels.write(name, label);
         writeAccountLabel(name, accountLabel);
         if (label.equals(HomeLabel.NONE) && accountLabel.lineage().isEmpty()) markRedundant(name);
-        Files.move(directory, homes.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        seal(homes.resolve(name));
+        Files.move(directory, into.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        seal(into.resolve(name));
     }
 
     /// Takes a former home or replica away from its user's uid, so that only this process can access the directory.

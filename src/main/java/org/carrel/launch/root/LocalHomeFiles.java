@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -225,14 +226,23 @@ record LocalHomeFiles(
     @Override
     public List<Owner> present() throws IOException {
         Set<Owner> present = new LinkedHashSet<>(directory.folders().protectedOwners());
+        Map<Path, Owner> listed = new LinkedHashMap<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(homes)) {
             for (Path home : all) {
                 String name = home.getFileName().toString();
                 if (!name.startsWith(".") && Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS))
-                    ownerOfHome(home).ifPresent(present::add);
+                    ownerOfHome(home).ifPresent(owner -> listed.put(home, owner));
             }
         }
+        Map<Owner, Path> nested = nestedHomes(Set.copyOf(listed.values()));
+        for (Map.Entry<Path, Owner> home : listed.entrySet())
+            if (!NestedHomes.isGroupOf(home.getKey(), nested.values())) present.add(home.getValue());
+        present.addAll(nested.keySet());
         return List.copyOf(present);
+    }
+
+    private Map<Owner, Path> nestedHomes(Set<Owner> known) throws IOException {
+        return new NestedHomes(homes, directory.labels(), accounts, homePaths).find(known);
     }
 
     /// The home of a system account has the account's name, such as `jupyter-ada` or `Anna.B`.
@@ -270,7 +280,10 @@ record LocalHomeFiles(
 
     @Override
     public void unpack(Owner user, InputStream archive) throws IOException, InterruptedException {
-        Path arriving = homes.resolve(".arriving." + user);
+        Path home = pathOf(user);
+        createParents(home);
+        Path staging = directory.stagingFor(home);
+        Path arriving = staging.resolve(".arriving." + user);
         discard(arriving, owners.of(user));
         PushbackInputStream from = new PushbackInputStream(archive, LabelHeader.BLOCK);
         HomeLabel label = LabelHeader.read(from);
@@ -289,14 +302,33 @@ record LocalHomeFiles(
                         user, List.of("--extract", "--preserve-permissions", "--file=-", "--directory=" + arriving))) {
                     from.unread(first);
                     tar.feedAndAwaitSuccess(
-                            Durable.flushingWhileRead(from, homes), "could not write all files of the user " + user);
+                            Durable.flushingWhileRead(from, staging), "could not write all files of the user " + user);
                 }
-            Durable.flushTrees(List.of(homes));
-            directory.install(user, arriving, label);
+            Durable.flushTrees(List.of(staging));
+            if (groupsOtherHomes(home, owner)) {
+                log.warn("set restored files aside, because their directory contains other homes directory={}", home);
+                directory.keepAside(user, arriving, label);
+            } else directory.install(user, arriving, label);
         } catch (IOException | InterruptedException failed) {
             discard(arriving, owner);
             throw failed;
         }
+    }
+
+    /// A new machine may lack the directories above a nested home.
+    private void createParents(Path home) throws IOException {
+        Path parent = home.resolveSibling("");
+        if (parent.equals(homes) || Files.exists(parent)) return;
+        createParents(parent);
+        Directories.create(parent, true);
+    }
+
+    /// Backups of 0.17.0 and earlier contain a directory such as `/home/staff` as the home of the user `staff`.
+    /// Replacing that directory would take the homes inside it away from their users.
+    private boolean groupsOtherHomes(Path home, FileOwner owner) throws IOException {
+        return Files.isDirectory(home)
+                && (int) Files.getAttribute(home, "unix:uid") != owner.uid()
+                && NestedHomes.isGroupOf(home, nestedHomes(Set.of()).values());
     }
 
     @Override

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,15 @@ class HomesDirectoryTest {
         assertThat(new AsideDirectories(directory, true).formerCopies())
                 .extracting(StoredCopy::label)
                 .containsExactly(HomeLabel.NONE.with(ACCOUNT));
+    }
+
+    @Test
+    void a_label_leads_to_the_home_of_a_system_account() throws Exception {
+        Path home = Files.createDirectories(homes.resolve("staff/lovelace"));
+        HomeLabels labels = new HomeLabels(homes);
+        labels.write("ada", HomeLabel.NONE.with(ACCOUNT));
+        var nested = new NestedHomes(homes, labels, new SystemAccountMapping(Map.of("ada", "alovelace")), _ -> home);
+        assertThat(nested.find(List.of())).isEqualTo(Map.of(ADA, home));
     }
 
     private HomesDirectory directory(FileOwner ofAda) throws Exception {

@@ -311,6 +311,34 @@ class HomesStorageTest {
         }
     }
 
+    @ParameterizedTest(name = "on another mount: {0}")
+    @ValueSource(booleans = {false, true})
+    void a_nested_home_is_backed_up_and_restored_in_place(boolean isMounted) throws Exception {
+        String account = "carrel-t-nested";
+        shell("mkdir -m 755 shared shared/staff server");
+        if (isMounted) shell("mount --bind server shared/staff");
+        try {
+            RStudioServerDouble.makeAccount(account, shared.homes().resolve("staff"));
+            Path notes = Files.writeString(shared.homes().resolve("staff/carrel-t-nested/notes"), "saved");
+            shell("chown carrel-t-nested shared/staff/carrel-t-nested/notes");
+            LocalUserFiles files = start(shared.withAccounts(new SystemAccountMapping(Map.of("ada", account))));
+            assertThat(files.present()).containsExactly(ADA);
+            ByteArrayOutputStream backup = new ByteArrayOutputStream();
+            assertThat(files.packInUse(ADA, backup)).isEmpty();
+
+            Files.delete(notes);
+            files.unpack(ADA, new ByteArrayInputStream(backup.toByteArray()));
+            assertThat(notes).hasContent("saved");
+
+            // An older backup has a home for the user "staff".
+            files.unpack(new UserId("staff"), InputStream.nullInputStream());
+            assertThat(notes).hasContent("saved");
+        } finally {
+            RStudioServerDouble.removeAccount(account);
+            if (isMounted) shell("umount shared/staff");
+        }
+    }
+
     @Test
     void the_alert_about_a_home_ends_when_the_user_gets_the_account_that_owns_it() throws Exception {
         String account = "carrel-t-adopted";

@@ -5,12 +5,15 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.carrel.base.ProgramVersion;
 import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.backup.service.BackupService.Content;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.usage.api.LedgerSnapshots;
@@ -33,13 +36,14 @@ public record NodeBackupSource(
     public Content content() throws IOException {
         List<String> parts = new ArrayList<>(List.of(PartNames.FILES, PartNames.LEDGER));
 
-        for (Owner owner : homes.present())
+        Set<Owner> present = new LinkedHashSet<>(homes.present());
+        for (Owner owner : present)
             if (isBackedUp(owner) && parts.size() < BackupService.MAX_PARTS) parts.add(PartNames.home(owner));
-        // A lost folder must fail as a whole part, so that the last backup with it is kept. Shared homes have no
-        // recorded locations that would reveal the loss.
+        // A lost folder or home must fail as a whole part, so that the last backup with it is kept. Shared homes
+        // have no recorded locations that would reveal the loss.
         if (settings.storage().sharedHomes().isPresent())
             for (StoredCopy copy : copies.all())
-                if (isLostFolder(copy) && parts.size() < BackupService.MAX_PARTS)
+                if ((isLostFolder(copy) || isLostHome(copy, present)) && parts.size() < BackupService.MAX_PARTS)
                     parts.add(PartNames.home(copy.user()));
         return new Content(
                 ProgramVersion.current().number(),
@@ -54,6 +58,15 @@ public record NodeBackupSource(
                 && copy.kind() == StoredCopy.Kind.HOME
                 && !copy.exists()
                 && copy.label().lineage().isPresent();
+    }
+
+    /// Returns whether a user has worked in the home of a system account that is missing or is a symbolic link.
+    private boolean isLostHome(StoredCopy copy, Set<Owner> present) {
+        return copy.user() instanceof UserId
+                && copy.kind() == StoredCopy.Kind.HOME
+                && copy.label().lineage().isPresent()
+                && !present.contains(copy.user())
+                && settings.sessions().accounts().accountOf(copy.user()).isPresent();
     }
 
     /// Returns whether the owner's home directory is backed up. Carrel's own directories for app downloads and warm

@@ -1,0 +1,75 @@
+package org.carrel.launch.root;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UserId;
+
+/// Finds the homes of system accounts that a listing of the homes directory misses, such as `/home/staff/pia`.
+///
+/// Name services cannot be listed, so the candidates have two sources. The labels name the users who have
+/// worked in Carrel, wherever their homes are. A search adds the accounts that have no label.
+record NestedHomes(Path homes, HomeLabels labels, SystemAccountMapping accounts, LocalHomeFiles.HomePaths paths) {
+    /// The number of levels below the homes directory that are searched.
+    private static final int MAX_DEPTH = 4;
+
+    /// Returns each user's home. If a user's account cannot be looked up, the map has the default path, so
+    /// that a backup reports the failure.
+    /// @param known the users who need no lookup
+    Map<Owner, Path> find(Collection<Owner> known) throws IOException {
+        Map<Owner, Path> found = new LinkedHashMap<>();
+        if (accounts.isEmpty()) return found;
+        Set<UserId> candidates = new LinkedHashSet<>();
+        for (String name : labels.names()) if (UserId.isWellFormed(name)) candidates.add(new UserId(name));
+        search(homes, 1, candidates);
+        for (UserId user : candidates) {
+            if (known.contains(user)) continue;
+            Path standard = homes.resolve(user.value());
+            try {
+                Path home = paths.of(user);
+                if (!home.equals(standard) && Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) found.put(user, home);
+            } catch (IOException unknown) {
+                found.put(user, standard);
+            }
+        }
+        return found;
+    }
+
+    /// Never enters a directory that belongs to a user, because the user controls its content.
+    private void search(Path directory, int depth, Set<UserId> candidates) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                String name = entry.getFileName().toString();
+                if (name.startsWith(".") || !Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) continue;
+                int uid = (int) Files.getAttribute(entry, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+                if (uid < SystemAccounts.MIN_UID && depth < MAX_DEPTH) search(entry, depth + 1, candidates);
+                else if (depth > 1 && SystemAccounts.isInPersonalRange(uid))
+                    accounts.userOf(name).ifPresent(candidates::add);
+            }
+        } catch (AccessDeniedException | NoSuchFileException closed) {
+            // A file server may refuse root. The labels still name the users who have worked in Carrel.
+        }
+    }
+
+    /// Returns whether the directory only groups some of the homes, as `/home/staff` does. Such a directory is
+    /// not the home of a user named `staff`.
+    static boolean isGroupOf(Path directory, Collection<Path> homes) throws IOException {
+        if (homes.stream().noneMatch(home -> home.startsWith(directory) && !home.equals(directory))) return false;
+        int uid = (int) Files.getAttribute(directory, "unix:uid");
+        return !Uids.isInCarrelRange(uid)
+                && SystemAccounts.of(uid)
+                        .filter(owner -> owner.home().equals(directory))
+                        .isEmpty();
+    }
+}
