@@ -78,9 +78,11 @@ final class PasswdOverlay {
     ///     bind mounts, the list is empty.
     List<String> prepare(SessionDirectory session, Account user) throws IOException, InterruptedException {
         if (!canMount()) return List.of();
-        write(session, PASSWD, PasswdFiles.passwd(user, read(PASSWD)));
+        // The file can name a whole class, and `ps` shows the path of the session's directory to every user.
+        write(session, PASSWD, PasswdFiles.passwd(user, read(PASSWD)), user.gid(), 0640);
         // The group of a system account already has a name on the machine.
-        write(session, GROUP, Uids.isInCarrelRange(user.gid()) ? PasswdFiles.group(user, read(GROUP)) : read(GROUP));
+        String groups = Uids.isInCarrelRange(user.gid()) ? PasswdFiles.group(user, read(GROUP)) : read(GROUP);
+        write(session, GROUP, groups, user.gid(), 0644);
         List<String> prefix = new ArrayList<>(NAMESPACE);
         prefix.addAll(List.of(
                 "/bin/sh",
@@ -119,7 +121,9 @@ final class PasswdOverlay {
         for (String file : unmounted) {
             Path own = file(session, file);
             if (Files.notExists(own)) return;
-            write(session, file, PasswdFiles.refresh(Files.readString(own, StandardCharsets.ISO_8859_1), read(file)));
+            String text = PasswdFiles.refresh(Files.readString(own, StandardCharsets.ISO_8859_1), read(file));
+            int mode = (int) Files.getAttribute(own, "unix:mode") & 0777;
+            write(session, file, text, (int) Files.getAttribute(own, "unix:gid"), mode);
         }
         int status = run(List.of(
                 "nsenter",
@@ -174,10 +178,12 @@ final class PasswdOverlay {
     }
 
     /// Replaces the file atomically, because the previous version may be mounted and in use.
-    private static void write(SessionDirectory session, String file, String text) throws IOException {
+    private static void write(SessionDirectory session, String file, String text, int gid, int mode)
+            throws IOException {
         Path fresh = session.directory().resolve("." + file + ".new");
+        Files.deleteIfExists(fresh);
+        Files.setAttribute(SessionDirectory.createFile(fresh, mode, ""), "unix:gid", gid);
         Files.writeString(fresh, text, StandardCharsets.ISO_8859_1);
-        SessionDirectory.chmod(fresh, 0644);
         Files.move(fresh, file(session, file), StandardCopyOption.ATOMIC_MOVE);
     }
 }

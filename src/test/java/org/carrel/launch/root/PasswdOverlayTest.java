@@ -152,6 +152,10 @@ class PasswdOverlayTest {
             processControl.refreshPasswdFiles();
             awaitLine(id, "lea new ben cyd");
             awaitLine(ben, "ben new lea");
+            Path classList = SessionDirectory.of(directories, id).directory().resolve(".passwd");
+            assertThat((int) Files.getAttribute(classList, "unix:mode") & 0777)
+                    .as("a student cannot read the lecturer's file")
+                    .isEqualTo(0640);
         } finally {
             for (var handle : handles.entrySet()) launcher.clean(handle.getKey(), handle.getValue());
         }
