@@ -543,14 +543,20 @@ sub delete_entry {
   return;
 }
 
+# A file's other hard links may be in the home: uv, conda and git link packages and objects instead of copying them.
+sub is_shareable {
+  my ($mode, $links) = @_;
+  return S_ISDIR($mode) || S_ISREG($mode) && $links == 1;
+}
+
 # Gives the user's own files and folders to the group. Returns false if the entry itself is not the user's.
 sub share_tree {
   my ($name, $stat) = @_;
   # A folder comes last, so that other members cannot move anything into it meanwhile.
   descend($name, S_IRUSR | S_IXUSR, \&share_tree) if S_ISDIR($stat->[2]) && $stat->[0] == $device;
   sysopen(my $entry, $name, $O_PATH | O_NOFOLLOW) or return $!{ENOENT} || fail();
-  my ($mode, $owner) = (stat $entry)[2, 4];
-  return if $owner != $> || !S_ISDIR($mode) && !S_ISREG($mode);
+  my ($mode, $links, $owner) = (stat $entry)[2, 3, 4];
+  return if $owner != $> || !is_shareable($mode, $links);
   # A file loses its setuid and setgid bits, which would now apply to other users and to the folder's group.
   my $shared = S_ISDIR($mode) ? S_IMODE($mode) | 02070 : ($mode & 0777) | ($mode & S_IXUSR ? 070 : 060);
   # The group changes first, because the previous group must not get the new permissions.
@@ -562,7 +568,7 @@ sub share_entry {
   fail('DENIED') if !$is_group_folder || $_[0] eq '';
   my $name = enter_parent($_[0]);
   my @stat = lstat $name or fail();
-  fail('WRONG_TYPE') if !S_ISDIR($stat[2]) && !S_ISREG($stat[2]);
+  fail('WRONG_TYPE') if !is_shareable(@stat[2, 3]);
   fail('DENIED') if $stat[4] != $>;
   $device = (stat '.')[0];
   share_tree($name, \@stat) or fail('DENIED');

@@ -39,6 +39,15 @@ class FileWorkerSharingTest {
     }
 
     @Test
+    void a_file_with_a_second_hard_link_is_not_shared() throws Exception {
+        Path cached = file("cached", 0600);
+        Files.createLink(Files.createDirectory(folder.resolve("project")).resolve("package"), cached);
+        assertThat(share("project", GROUP_FOLDER)).isEmpty();
+        assertThat(share("project/package", GROUP_FOLDER)).isEqualTo("WRONG_TYPE");
+        assertThat(mode(cached)).isEqualTo(0600);
+    }
+
+    @Test
     void a_file_in_a_home_is_not_shared() throws Exception {
         Path notes = file("notes", 0600);
         assertThat(share("notes", OptionalInt.empty())).isEqualTo("DENIED");
