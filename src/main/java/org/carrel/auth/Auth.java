@@ -147,6 +147,11 @@ public final class Auth {
         return codes;
     }
 
+    /// Returns the cookie for a sign-in that follows the browser's previous one. Another user is signed out.
+    public Header nextSignInCookie(Account account, RequestHead head) {
+        return portal.issue(account, identities.nextSignInId(account, Optional.empty(), head), head.scheme());
+    }
+
     /// Returns the cookie for a new sign-in.
     public Header newSignInCookie(Account account, RequestHead head) {
         return portal.issue(account, revocations.newSignInId(account.user(), Optional.empty()), head.scheme());
@@ -185,13 +190,13 @@ public final class Auth {
 
     /// Returns whether `signOut` would end a sign-in. An editor can use one after the portal cookie has expired.
     public boolean canSignOut(RequestHead head) {
-        return identities.signInIdToRevoke(head).isPresent();
+        return identities.lastSignIn(head).isPresent();
     }
 
     /// Ends the request's sign-in on the portal and on the web origins of all sessions and services. The sign-out
     /// takes effect on this node immediately, and on other nodes after replication.
     public void signOut(RequestHead head) throws IOException {
-        identities.signInIdToRevoke(head).ifPresent(revocations::revoke);
+        identities.lastSignIn(head).map(SignedIn::login).ifPresent(revocations::revoke);
     }
 
     /// Ends all sign-ins of the user. If the user made this request, the request's own sign-in stays valid.

@@ -52,8 +52,13 @@ final class PortalCookie {
         return readEvenIfExpired(value).isPresent() && read(value).isEmpty();
     }
 
-    /// The result must not be used to authenticate a request.
-    Optional<SignedIn> readEvenIfExpired(String value) {
+    /// Returns the sign-in as an editor that has just renewed its cookie would present it. The cutoff of
+    /// `Revocations` can refuse the old portal cookie and still accept the editor's.
+    Optional<SignedIn> readAsIfRenewed(String value) {
+        return readEvenIfExpired(value).filter(this::isWithinMaxAge).map(it -> it.withIssued(clock.instant()));
+    }
+
+    private Optional<SignedIn> readEvenIfExpired(String value) {
         return signer.verify(PURPOSE, value)
                 .flatMap(SignedIn::parse)
                 .filter(it -> it.audience().equals(Origin.PORTAL));

@@ -15,7 +15,6 @@ import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import org.carrel.auth.Enrolments.Enrolled;
 import org.carrel.auth.RedirectProvider.Verdict;
-import org.carrel.auth.RequestAuthenticator.VerifiedSignIn;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.config.ProviderAddresses;
@@ -190,8 +189,13 @@ public final class ProviderSignIn {
         return switch (signIn.acceptClaims(
                 vouched.claims(), vouched.refreshToken().map(sealer::encrypt), head)) {
             case Enrolled.Accepted(var account) -> {
-                String signInId = revocations.newSignInId(account.user(), mark(attempt, vouched));
-                List<Header> cookies = cookies(account, attempt, vouched, signInId, head);
+                Optional<String> mark = mark(attempt, vouched);
+                Header hint = providerCookie(attempt, vouched, head);
+                // If another tab has signed in meanwhile, keep that sign-in, so that its connections stay open.
+                if (!attempt.forceReauthentication() && isSignedIn(account, mark, head))
+                    yield new Finished.Success(attempt.next(), List.of(hint));
+                String signInId = identities.nextSignInId(account, mark, head);
+                List<Header> cookies = List.of(hint, portal.issue(account, signInId, head.scheme()));
                 // The confirmation goes in the URL fragment, which browsers never send to a server.
                 String confirmed = attempt.forceReauthentication()
                                 && CONFIRMATION_PAGES.matcher(attempt.next()).matches()
@@ -210,27 +214,17 @@ public final class ProviderSignIn {
         return vouched.session().map(it -> ProviderSession.mark(attempt.provider(), it));
     }
 
-    /// @param signInId the ID of the new sign-in
-    private List<Header> cookies(
-            Account account, SignInAttempt attempt, Verdict.Authenticated vouched, String signInId, RequestHead head)
-            throws IOException {
-        List<Header> cookies = new ArrayList<>();
-        cookies.add(AuthCookies.set(
-                head.scheme(),
-                AuthCookies.PROVIDER,
-                attempt.provider() + "." + vouched.hint(),
-                PortalCookie.MAX_SIGN_IN_AGE));
-        Optional<String> mark = mark(attempt, vouched);
-        Optional<VerifiedSignIn> before = identities.verifyPortalCookie(head);
-        // If another tab has signed in meanwhile, keep that sign-in, so that its connections stay open.
-        if (!attempt.forceReauthentication()
-                && before.filter(it -> it.account().equals(account))
-                        .filter(it ->
-                                ProviderSession.markOf(it.signedIn().login()).equals(mark))
-                        .isPresent()) return cookies;
-        identities.signInIdToRevoke(head).ifPresent(revocations::revoke);
-        cookies.add(portal.issue(account, signInId, head.scheme()));
-        return cookies;
+    private static Header providerCookie(SignInAttempt attempt, Verdict.Authenticated vouched, RequestHead head) {
+        String value = attempt.provider() + "." + vouched.hint();
+        return AuthCookies.set(head.scheme(), AuthCookies.PROVIDER, value, PortalCookie.MAX_SIGN_IN_AGE);
+    }
+
+    private boolean isSignedIn(Account account, Optional<String> mark, RequestHead head) {
+        return identities
+                .verifyPortalCookie(head)
+                .filter(it -> it.account().equals(account))
+                .filter(it -> ProviderSession.markOf(it.signedIn().login()).equals(mark))
+                .isPresent();
     }
 
     /// Returns, for each provider, a lookup of the current status of its users. Refresh tokens are stored encrypted

@@ -82,7 +82,7 @@ public final class ProxySignIn {
                 switch (signIn.acceptClaims(claims.get(), Optional.empty(), head)) {
                     case Enrolled.Accepted(var account) ->
                         new Attempt.Success(
-                                portal.issue(account, revocations.newSignInId(account.user(), mark), head.scheme()));
+                                portal.issue(account, identities.nextSignInId(account, mark, head), head.scheme()));
                     case Enrolled.Refused(var code, var reason) -> new Attempt.Refused(code, reason);
                 });
     }

@@ -270,8 +270,9 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
     }
 
     private CredentialStatus signInStatus(SignedIn signedIn, Principal principal) {
+        // Two sign-ins can have the same ID, but each has its own seven days.
         return CredentialStatus.of(
-                "login " + signedIn.login(),
+                "login " + signedIn.login() + " " + signedIn.authenticatedAt().getEpochSecond(),
                 signedIn.text(),
                 () -> principal(signedIn).isPresent()
                         && portal.isWithinMaxAge(signedIn)
@@ -313,13 +314,27 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
         return verifyPortalCookie(head).map(it -> it.signedIn().login());
     }
 
-    /// Returns the ID of the sign-in that a sign-out in this browser must end, even if the portal cookie has
-    /// expired.
-    Optional<String> signInIdToRevoke(RequestHead head) {
+    /// Returns the browser's sign-in if an editor could still use it, even if the portal cookie has expired.
+    /// The result must not be used to authenticate a request.
+    Optional<SignedIn> lastSignIn(RequestHead head) {
         return AuthCookies.find(head, AuthCookies.PORTAL)
                 .one()
-                .flatMap(portal::readEvenIfExpired)
-                .filter(it -> portal.isWithinMaxAge(it) && verify(it, head).isPresent())
-                .map(SignedIn::login);
+                .flatMap(portal::readAsIfRenewed)
+                .filter(it -> verify(it).isPresent());
+    }
+
+    /// Returns the ID for a sign-in that has just succeeded, and ends the browser's previous sign-in. A user
+    /// who returns after the cookie has expired keeps the ID instead, so that no sign-out is stored (ADR 151).
+    /// @param mark the mark of the user's `ProviderSession`
+    String nextSignInId(Account account, Optional<String> mark, RequestHead head) {
+        Optional<SignedIn> last = lastSignIn(head);
+        if (last.isPresent()) {
+            String id = last.get().login();
+            Optional<String> lastMark = ProviderSession.markOf(id).or(() -> ProviderSession.proxyMarkOf(id));
+            boolean hasExpired = readPortalCookie(head).isEmpty();
+            if (hasExpired && last.get().user().equals(account.user()) && lastMark.equals(mark)) return id;
+            revocations.revoke(id);
+        }
+        return revocations.newSignInId(account.user(), mark);
     }
 }

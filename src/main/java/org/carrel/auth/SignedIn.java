@@ -31,6 +31,10 @@ record SignedIn(
 
     private static final String CONTENT_HOST = "*";
 
+    SignedIn withIssued(Instant time) {
+        return new SignedIn(user, login, stamp, authenticatedAt, time, expires, audience, origin);
+    }
+
     String text() {
         return String.join(
                 "|",

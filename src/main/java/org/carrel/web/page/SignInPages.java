@@ -113,11 +113,8 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
         String next = SafePath.orRoot(form.get().field("next"));
         String user = form.get().field("user");
         return switch (auth.signIn().attempt(user, form.get().field("password"), request.head())) {
-            case Outcome.Success(var account) -> {
-                // Sign out any previous user, so that a sign-in never continues under another identity.
-                auth.signOut(request.head());
-                yield withHeaders(PageWriter.redirect(303, next), auth.newSignInCookie(account, request.head()));
-            }
+            case Outcome.Success(var account) ->
+                withHeaders(PageWriter.redirect(303, next), auth.nextSignInCookie(account, request.head()));
             case Outcome.InvalidCredentials() ->
                 form(
                         request,

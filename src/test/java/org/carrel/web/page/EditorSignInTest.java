@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how long an editor stays signed in, in each of the ways in which sessions are served (ADR 151).
 class EditorSignInTest {
@@ -75,6 +76,29 @@ class EditorSignInTest {
                 browser.withCookies(PortalTestBrowser.requestFor(editor).fetch());
         browser.signIn("ben");
         assertThat(fixture.send(kept).status()).isEqualTo(401);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ada"})
+    void a_returning_user_continues_the_sign_in_and_can_end_it(String proxyUser) throws IOException {
+        open(Mode.WILDCARD, proxyUser);
+        typeAfterBreak();
+        typeAfterBreak();
+        if (proxyUser.isEmpty()) browser.signIn("ada");
+        assertThat(text(browser.visit("/"))).contains("\"user\":\"ada\"");
+        assertThat(fixture.auth.revocations().records().signOuts().all()).isEmpty();
+        assertThat(text(fetch(""))).isEqualTo(FORWARDED);
+        fixture.auth.signOut(browser.withCookies(TestRequest.get("/")));
+        assertThat(fetch("").status()).isEqualTo(401);
+    }
+
+    @Test
+    void a_sign_out_ends_an_editor_even_if_the_portal_cookie_is_older_than_the_cutoff() throws IOException {
+        outlastPortalCookie(Mode.WILDCARD);
+        fixture.auth.revocations().refuseBefore(fixture.clock.instant().minus(BREAK));
+        assertThat(text(fetch(""))).isEqualTo(FORWARDED);
+        fixture.auth.signOut(browser.withCookies(TestRequest.get("/")));
+        assertThat(fetch("").status()).isEqualTo(401);
     }
 
     @Test

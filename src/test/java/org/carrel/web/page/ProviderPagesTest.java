@@ -114,6 +114,15 @@ class ProviderPagesTest {
     }
 
     @Test
+    void a_sign_in_after_the_cookie_has_expired_stores_no_sign_out() {
+        callback(startSignIn("/"));
+        fixture.clock.advance(Duration.ofHours(13));
+        callback(startSignIn("/"));
+        assertThat(isSignedIn()).isTrue();
+        assertThat(fixture.auth.revocations().records().signOuts().all()).isEmpty();
+    }
+
+    @Test
     void a_callback_is_valid_once_and_only_in_the_browser_that_started_the_sign_in() {
         String state = startSignIn("/");
         assertThat(fixture.newBrowser()
