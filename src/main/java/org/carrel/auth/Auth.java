@@ -17,6 +17,7 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 
@@ -188,9 +189,10 @@ public final class Auth {
                 .flatMap(it -> portal.renew(it.signedIn(), it.account(), head.scheme()));
     }
 
-    /// Returns whether `signOut` would end a sign-in. An editor can use one after the portal cookie has expired.
-    public boolean canSignOut(RequestHead head) {
-        return identities.lastSignIn(head).isPresent();
+    /// Returns the user whose sign-in `signOut` would end. An editor can use a sign-in after the portal cookie
+    /// has expired.
+    public Optional<Owner> userToSignOut(RequestHead head) {
+        return identities.lastSignIn(head).map(SignedIn::user);
     }
 
     /// Ends the request's sign-in on the portal and on the web origins of all sessions and services. The sign-out

@@ -27,6 +27,7 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
 import org.carrel.domain.route.SafePath;
 import org.carrel.domain.text.Message;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.page.PageFacts.SignInFacts;
@@ -160,7 +161,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     /// Shows a page that asks the user to confirm the sign-out. A GET request must not sign the user out by itself.
     Answer offerSignOut(Request request) {
         Optional<Me> me = request.principal().map(principal -> responses.me(request, principal));
-        return me.isPresent() || auth.canSignOut(request.head())
+        return me.isPresent() || auth.userToSignOut(request.head()).isPresent()
                 ? responses.page(request, new SignOutFacts(responses.title(), me.orElse(null)))
                 : PageWriter.redirect(302, "/sign-in?out");
     }
@@ -168,7 +169,8 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     Answer signOut(Request request) throws IOException, InterruptedException {
         boolean script = request.head().header(ApiProtocol.CSRF_HEADER).isPresent();
         boolean hasValidCookie = request.authMethod() == AuthMethod.COOKIE;
-        if (hasValidCookie || (request.principal().isEmpty() && auth.canSignOut(request.head()))) {
+        Optional<Owner> who = request.principal().map(Principal::user).or(() -> auth.userToSignOut(request.head()));
+        if (hasValidCookie || (request.principal().isEmpty() && who.isPresent())) {
             Optional<Message> objection;
             // An expired cookie has no CSRF token, but an editor may still use its sign-in (ADR 151).
             if (!hasValidCookie) objection = Csrf.checkOrigin(request.head());
@@ -179,9 +181,9 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
                         ? ProblemResponses.withCode(request.head(), 403, "not-meant", objection.get())
                         : responses.refusal(request, 403, "refused", "Sign-out failed", objection.get());
             auth.signOut(request.head());
-            if (request.principal().map(Principal::user).orElse(null) instanceof UserId user)
+            if (who.orElse(null) instanceof UserId user)
                 actions.sharing().leaveAll(user, actions.views().current(), request.head());
-            request.principal().map(Principal::user).ifPresent(user -> {
+            who.ifPresent(user -> {
                 actions.audit()
                         .note(Entry.of(EventType.SIGN_OUT, user, Entry.OK).withRequest(request.head()));
                 LOG.info(

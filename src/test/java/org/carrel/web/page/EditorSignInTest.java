@@ -113,6 +113,15 @@ class EditorSignInTest {
     }
 
     @Test
+    void a_sign_out_with_an_expired_portal_cookie_is_audited() throws IOException {
+        outlastPortalCookie(Mode.WILDCARD);
+        browser.send(TestRequest.post("/sign-out").with("Origin", "http://localhost:8080"));
+        assertThat(fixture.audited)
+                .extracting(entry -> entry.what().word() + " " + entry.who())
+                .contains("sign-out ada");
+    }
+
+    @Test
     void another_origin_cannot_sign_out_with_an_expired_portal_cookie() throws IOException {
         outlastPortalCookie(Mode.WILDCARD);
         TestRequest foreign = TestRequest.post("/sign-out").with("Origin", "http://other.localhost:8080");
