@@ -24,6 +24,8 @@ public final class Revocations {
     private static final Pattern SIGN_IN_ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final String CUTOFF_KEY = "cookies";
     private static final int MAX_USERS = 200_000;
+    /// Dropping sorts all sign-outs and replicates a new cutoff, so it makes room for many more at once.
+    private static final int KEPT_AFTER_DROP = MAX_SIGN_OUTS - 1_000;
 
     /// The time at which each sign-in ended, keyed by the sign-in ID or by the mark of its `ProviderSession`.
     private static final RecordType<Instant> SIGN_OUTS = RecordType.of(
@@ -103,7 +105,7 @@ public final class Revocations {
     private void dropOldest() {
         Instant newestToDrop = signOuts.all().values().stream()
                 .sorted()
-                .limit(Math.max(1, signOuts.all().size() - MAX_SIGN_OUTS))
+                .limit(Math.max(1, signOuts.all().size() - KEPT_AFTER_DROP))
                 .max(Instant::compareTo)
                 .orElse(Instant.EPOCH);
         refuseBefore(PortalCookie.earlier(newestToDrop.plusSeconds(1), clock.instant()));

@@ -62,7 +62,9 @@ class RevocationsTest {
         Instant old = clock.instant().minusSeconds(60);
         assertThat(revocations.isRevoked("innocent", old)).isFalse();
         revocations.revoke("one-more");
-        assertThat(revocations.records().signOuts().all().size()).isLessThanOrEqualTo(Revocations.MAX_SIGN_OUTS);
+        assertThat(revocations.records().signOuts().all().size())
+                .as("the next sign-outs need no new cutoff")
+                .isLessThanOrEqualTo(Revocations.MAX_SIGN_OUTS - 1_000);
         assertThat(revocations.isRevoked("login0", old)).isTrue();
         assertThat(revocations.isRevoked("innocent", old))
                 .as("too strict rather than too lax")
