@@ -13,6 +13,7 @@ my $VSCODE   = qr{\.local/share/code-server};
 # The paths, relative to the home, that programs write by themselves.
 my $STATE = join q{|}, (
     qr{\Q$HIDDEN\E/},
+    qr{\.safe-starts/},
     qr{$RSTUDIO/},
     qr{\.config/rstudio/(?:[^/]*-prefs\.json\z|dictionaries/languages-system/)},
     qr{$VSCODE/(?!User/(?:settings\.json|keybindings\.json|tasks\.json|snippets/))},

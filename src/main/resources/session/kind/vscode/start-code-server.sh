@@ -61,6 +61,12 @@ case "$* $(sed -n 's/^extensions-dir/--&/p' "$config")" in
 *) set -- "$@" --extensions-dir "${XDG_DATA_HOME:-$HOME/.local/share}/code-server/extensions" ;;
 esac
 
+# A safe start has its own data (safe.sh), but shares the backups of unsaved text, so that the next start reopens them.
+if [ -n "${CARREL_NORMAL_DATA_HOME:-}" ]; then
+    backups=$CARREL_NORMAL_DATA_HOME/code-server/User/Backups safe_data=${XDG_DATA_HOME:?}/code-server/User
+    mkdir -p "$backups" "$safe_data" && [ ! -e "$safe_data/Backups" ] && ln -s "$backups" "$safe_data/Backups"
+fi
+
 # The port proxy would serve the pages of any local server on this session's origin. It stays off unless own-ports.cjs
 # has restricted it, or the app has decided otherwise.
 if [ -z "${CS_DISABLE_PROXY+set}" ]; then

@@ -239,6 +239,7 @@ class ReplicasTest {
                 ".jupyter/lab/workspaces/default-37a8.jupyterlab-workspace",
                 ".ipython/profile_default/history.sqlite",
                 ".local/share/code-server/logs/20260102T100000/remoteagent.log",
+                ".safe-starts/2026-01-02-Ab3dEf/README",
                 ".bash_history")) write(home.resolve(state), "state");
         writeDocument(RSTUDIO + "sources/session-1/5A7ED000", "\"path\": \"~/a.R\",\n\"dirty\": false", "saved");
         writeDocument(RSTUDIO + "sources/session-1/49DA31A8", "\"path\": null,\n\"dirty\": true", "replicated");

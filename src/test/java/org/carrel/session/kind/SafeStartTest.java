@@ -61,7 +61,36 @@ class SafeStartTest {
         Map<String, String> variables =
                 Map.of("R_LIBS_USER", "~/R/%v:/site", "R_PROFILE_USER", "/etc/class.R", "IPYTHONDIR", home + "/own");
         assertThat(run("printenv R_LIBS_USER R_PROFILE_USER IPYTHONDIR", true, variables))
-                .containsExactly(base + "/tmp/safe/R:/site", "/etc/class.R", base + "/tmp/safe/ipython", "status 0");
+                .containsExactly(safe() + "/R:/site", "/etc/class.R", safe() + "/ipython", "status 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"R_LIBS_USER", "PYTHONUSERBASE", "XDG_DATA_HOME", "XDG_CONFIG_HOME", "JUPYTER_CONFIG_DIR"})
+    void what_a_safe_start_saves_stays_in_the_home_and_the_next_one_does_not_load_it(String name) throws Exception {
+        String editor = "mkdir -p $%1$s && cd $%1$s && test ! -e saved && touch saved && pwd".formatted(name);
+        Path saved = Path.of(run(editor, true, Map.of()).getFirst(), "saved");
+        Files.delete(base.resolve("tmp/safe"));
+
+        assertThat(run(editor, true, Map.of())).endsWith("status 0");
+        assertThat(saved).exists().startsWith(home.resolve(".safe-starts"));
+    }
+
+    @Test
+    void a_safe_start_does_not_need_a_writable_home() throws Exception {
+        Files.createFile(home.resolve(".safe-starts"));
+        assertThat(run("cd $R_LIBS_USER && pwd", true, Map.of())).containsExactly(base + "/tmp/safe/R", "status 0");
+    }
+
+    @Test
+    void vs_code_keeps_unsaved_text_where_a_normal_start_finds_it() throws Exception {
+        install("vscode", "start-code-server.sh");
+        Files.writeString(base.resolve("editor"), "echo text >$XDG_DATA_HOME/code-server/User/Backups/untitled\n");
+        String editor = "sh %1$s/start-code-server.sh %1$s/socket sh %1$s/editor".formatted(base);
+        Files.createFile(base.resolve("code-server.yaml"));
+
+        assertThat(run(editor, true, Map.of())).containsExactly("status 0");
+        assertThat(home.resolve(".local/share/code-server/User/Backups/untitled"))
+                .hasContent("text");
     }
 
     @Test
@@ -89,6 +118,15 @@ class SafeStartTest {
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return (output + "status " + process.waitFor()).lines().toList();
+    }
+
+    private void install(String folder, String script) throws IOException {
+        for (var file : BundledFiles.read("/session/kind/" + folder + "/", List.of(script))
+                .entrySet()) Files.writeString(base.resolve(file.getKey()), file.getValue());
+    }
+
+    private Path safe() throws IOException {
+        return Files.readSymbolicLink(base.resolve("tmp/safe"));
     }
 
     private Optional<String> reported() throws IOException {
