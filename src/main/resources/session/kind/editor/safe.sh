@@ -57,8 +57,6 @@ mkdir -p "$carrel_tmp"
     echo 'carrel: could not write to ~/.safe-starts; new settings and packages will be lost with this session' >&2
 carrel_safe=$(readlink "$carrel_tmp/safe") || carrel_safe=$carrel_tmp/safe
 mkdir -p "$carrel_safe/config/rstudio" "$carrel_safe/data" "$carrel_safe/jupyter" "$carrel_safe/R"
-# Quitting R must not save a nearly empty workspace over the user's .RData.
-echo '{"save_workspace": "never"}' >"$carrel_safe/config/rstudio/rstudio-prefs.json"
 export CARREL_NORMAL_DATA_HOME="${CARREL_NORMAL_DATA_HOME:-${XDG_DATA_HOME:-$HOME/.local/share}}"
 redirect XDG_CONFIG_HOME "$carrel_safe/config"
 redirect XDG_DATA_HOME "$carrel_safe/data"

@@ -2,6 +2,7 @@
 local(envir = new.env(parent = baseenv()), {
   Sys.unsetenv("R_TESTS")
   state <- Sys.getenv("RSTUDIO_DATA_HOME")
+  is_safe_start <- nzchar(Sys.getenv("CARREL_SAFE_START"))
   port_file <- file.path(Sys.getenv("CARREL_RSTUDIO_TMP"), "app-port")
 
   # RStudio has read the preferences from rsession.sh. Their directory would now hide the machine's themes and fonts.
@@ -96,6 +97,14 @@ local(envir = new.env(parent = baseenv()), {
     invisible(objects)
   }
 
+  # A safe start has not loaded .RData, so quitting must not replace that file. R saves through this function.
+  protect_rdata <- function() {
+    original <- sys.save.image
+    replace_base("sys.save.image", function(name) {
+      original(sub("(^|/)[.]RData$", paste0("\\1safe-start-", format(Sys.time(), "%F-%H%M%S"), ".RData"), name))
+    })
+  }
+
   mention <- function(directories, message) {
     for (file in Sys.glob(file.path(state, "workspaces", directories, "suspended-session-data/environment")))
       cat(sprintf(message, deparse(file)), "\n", sep = "")
@@ -106,13 +115,15 @@ local(envir = new.env(parent = baseenv()), {
     skipped <- Sys.glob(file.path(state, "sessions/active/session-*/suspended-session-data/environment"))
     for (file in skipped) set_aside(file)
   }
+  if (is_safe_start) protect_rdata()
   watch_profiles()
   replace_base("load", guarded_load)
   setHook("rstudio.sessionInit", function(is_new) {
     replace_base("load", original_load)
     finish_loading()
-    if (nzchar(Sys.getenv("CARREL_SAFE_START"))) {
+    if (is_safe_start) {
       cat("This is a safe start. R has skipped your profile, your packages and your saved workspace.\n")
+      cat("If you save the workspace when you quit, R writes safe-start-DATE.RData instead of .RData.\n")
     } else if (nzchar(Sys.getenv("CARREL_FOLLOWS_SAFE_START"))) {
       mention("safe", "To load the objects of your last safe start, run load(%s)")
     }

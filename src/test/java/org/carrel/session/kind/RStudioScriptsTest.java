@@ -107,6 +107,20 @@ class RStudioScriptsTest {
         assertThat(output(startR(RESTORE, "cat(x)"))).isEqualTo("7");
     }
 
+    @Test
+    void quitting_a_safe_start_saves_its_objects_beside_the_users_rdata_file() throws Exception {
+        Files.writeString(home.resolve(".RData"), "thesis");
+        export("CARREL_SAFE_START=1");
+        session("x <- 8", "q('yes')");
+
+        assertThat(home.resolve(".RData")).hasContent("thesis");
+        assertThat(session("load(Sys.glob('safe-start-*.RData'))", "cat(x)")).endsWith("8");
+    }
+
+    private void export(String variables) throws IOException {
+        Files.writeString(temporary.resolve("environment"), "export " + variables + "\n", StandardOpenOption.APPEND);
+    }
+
     /// R evaluates the argument `envir` only inside `load()`.
     private Process startDyingInLoad(String file) throws IOException {
         return startR("load('" + file + "', envir = tools::pskill(Sys.getpid(), 9))");
