@@ -48,10 +48,13 @@ my ($preferences) = grep { -f } map { "$_/rstudio/rstudio-prefs.json" } split /:
 # Only the preference makes a resumed R run its profile. The option for its default has no effect (UserPrefs.cpp).
 my $runs_profile = !grep({ -d } glob "$base/session-*/suspended-session-data")
     || $preferences && $json->decode(slurp($preferences))->{run_rprofile_on_resume};
-my $profile = $runs_profile && -f '.Rprofile' ? slurp('.Rprofile') : '';
+my $profile_file = $ENV{R_PROFILE_USER} // '.Rprofile';
+my $profile = $runs_profile && -f $profile_file ? slurp($profile_file) : '';
 $library_paths = $1 if $profile =~ /\.libPaths\("(.*)"\)/;
 sleep $1 if $profile =~ /Sys\.sleep\((\d+)\)/;
 exit 1 if $profile =~ /\bq\(/;
+# hooks.R does this when R has started.
+unlink "$ENV{CARREL_RSTUDIO_TMP}/loading" if $startup_file;
 my ($directory, $kept, $resumed) = open_state();
 my $port_token = '';
 # of the IDE's page; `polled` since it began

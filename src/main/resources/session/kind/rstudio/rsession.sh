@@ -32,8 +32,8 @@ await_previous_r() (
     return 1
 )
 
-# hooks.R keeps the file `loading` while R loads a profile or a workspace. If R died meanwhile, the next R would die
-# too, so the rest of the session is a safe start. The file `safe` then names the cause.
+# The file `loading` exists while R starts, and while it loads a workspace (hooks.R). If R died meanwhile, the next R
+# would die too, so the rest of the session is a safe start. The file `safe` then names the cause.
 fall_back_after_death_in_load() (
     cd "$CARREL_RSTUDIO_TMP" && cause=$(cat loading 2>/dev/null) || return
     case $cause in
@@ -129,4 +129,6 @@ mkdir -p "$CARREL_RSTUDIO_TMP/defaults/rstudio" &&
     export XDG_CONFIG_DIRS="$CARREL_RSTUDIO_TMP/defaults${XDG_CONFIG_DIRS:+:$XDG_CONFIG_DIRS}"
 # A suspended R saves its variables in the home, and from there they would reach snapshots and backups.
 [ -z "${CARREL_SECRET_NAMES:-}" ] || set -- "$@" --session-ephemeral-env-vars "$CARREL_SECRET_NAMES"
+# R reads .Renviron, and RStudio reads its preferences, before hooks.R can create this file.
+touch "$CARREL_RSTUDIO_TMP/loading"
 exec "$CARREL_RSESSION" "$@" --session-rprofile-on-resume-default 1

@@ -182,8 +182,9 @@ class RStudioSuspensionTest {
         assertThat(bench.startAndAwaitFailure(agent, "ada", "rstudio").lastLines())
                 .anyMatch(line -> line.contains("/no/such/R"));
 
-        configure(Map.of());
-        writeProfile("q(\"no\", 1)");
+        // A safe start skips only the user's own profile.
+        Path profile = Files.writeString(directory.resolve("class.R"), "q(\"no\", 1)\n");
+        configure(Map.of("R_PROFILE_USER", profile.toString()));
         assertThat(bench.startAndAwaitFailure(agent, "ada", "rstudio").sentence())
                 .contains("R exited");
     }

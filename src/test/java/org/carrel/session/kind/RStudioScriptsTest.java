@@ -80,6 +80,17 @@ class RStudioScriptsTest {
     }
 
     @Test
+    void an_r_that_dies_before_its_profiles_leads_to_a_safe_start() throws Exception {
+        export("CARREL_STARTUP_FILES=.Renviron");
+        Files.writeString(home.resolve("quit.R"), "q('no')\n");
+        Files.writeString(home.resolve(".Renviron"), "R_TESTS=quit.R\n");
+        assertThat(session("cat('started')")).doesNotContain("started");
+
+        assertThat(output(startR(INITIALIZE))).contains("This is a safe start");
+        assertThat(home.resolve("safe-start")).hasContent("~/.Renviron");
+    }
+
+    @Test
     void a_workspace_that_kills_r_is_loaded_only_once() throws Exception {
         session("thesis <- 'kept'", SAVE);
         assertThat(startDyingInLoad(SAVED + "/environment").waitFor()).isNotZero();
