@@ -11,9 +11,9 @@ if [ -z "${CARREL_SAFE_START:-}" ]; then
     trap 'carrel_stopped=1' INT TERM HUP QUIT USR1 USR2
     "$@"
     carrel_status=$?
-    # A status above 125 means that the program is missing or was killed.
+    # A status above 125 means that the program is missing or was killed. RStudio makes a safe start by itself.
     if [ "$carrel_status" = 0 ] || [ "$carrel_status" -gt 125 ] || [ -n "$carrel_stopped" ] ||
-        [ -e "$carrel_socket" ]; then
+        [ -e "$carrel_socket" ] || [ -e "$CARREL_SAFE_REPORT" ]; then
         exit "$carrel_status"
     fi
     trap - INT TERM HUP QUIT USR1 USR2

@@ -49,6 +49,16 @@ fall_back_after_death_in_load() (
     rm -f loading
 )
 
+# After a normal R and two safe ones, or three safe ones, the user's files are not the cause. start.sh says so.
+end_session_if_r_keeps_dying() {
+    carrel_deaths=$CARREL_RSTUDIO_TMP/deaths
+    if [ -f "$CARREL_RSTUDIO_TMP/loading" ]; then echo >>"$carrel_deaths"; else true >"$carrel_deaths"; fi
+    [ "$(wc -l <"$carrel_deaths")" -ge 3 ] || return 0
+    touch "$CARREL_RSTUDIO_TMP/keeps-dying"
+    kill "$(cat "$CARREL_RSTUDIO_TMP/server.pid")"
+    exit 1
+}
+
 has_saved_state() (
     cd "$RSTUDIO_DATA_HOME" || return
     for state in sessions/active/session-*/suspended-session-data suspended-session ctx/*; do
@@ -84,6 +94,7 @@ flock -n 9 2>/dev/null || [ $? != 1 ] || exit 0
 await_previous_r || exit 0
 carrel_skipped=$RSTUDIO_DATA_HOME/workspaces/skipped
 if [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then
+    end_session_if_r_keeps_dying
     clean_up_after_previous_r
     fall_back_after_death_in_load
 else

@@ -52,7 +52,10 @@ fi
 
 trap : INT TERM HUP QUIT USR1 USR2
 /bin/sh "$carrel_base/report.sh" $$ "$carrel_run" "$carrel_socket" </dev/null >/dev/null 2>&1 &
-"$@" --server-data-dir="$carrel_data" --rsession-path="$CARREL_RSTUDIO_TMP/rsession"
+# rsession.sh may have to stop the server. In the background, the server would ignore SIGINT.
+# shellcheck disable=SC2016  # The inner shell expands these variables.
+/bin/sh -c 'echo $$ >"$0"; exec "$@"' "$CARREL_RSTUDIO_TMP/server.pid" \
+    "$@" --server-data-dir="$carrel_data" --rsession-path="$CARREL_RSTUDIO_TMP/rsession"
 carrel_status=$?
 
 trap '' INT TERM HUP QUIT USR1 USR2
@@ -62,4 +65,9 @@ if carrel_pid=$(cat "$CARREL_RSTUDIO_TMP/r.pid" 2>/dev/null); then
     [ -n "${CARREL_TEMPORARY_HOME:-}" ] || /bin/sh "$carrel_base/workspace.sh" report "$RSTUDIO_DATA_HOME"
 fi
 kill -9 $! 2>/dev/null
+if [ -f "$CARREL_RSTUDIO_TMP/keeps-dying" ]; then
+    # RStudioDriver looks for this line.
+    echo 'carrel: R keeps dying in a safe start'
+    exit 1
+fi
 exit "$carrel_status"

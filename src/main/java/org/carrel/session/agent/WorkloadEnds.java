@@ -37,6 +37,7 @@ record WorkloadEnds(AgentContext agentContext) {
             case WorkloadStatus.Exited(var code) ->
                 timeLimit(id)
                         .or(() -> outOfMemory(id, code, wasReady))
+                        .or(() -> reportedExit(id, code, wasReady))
                         .or(() -> Optional.of(exited(id, code, wasReady)));
             case WorkloadStatus.Vanished _ ->
                 outOfMemory(id, End.Exited.KILLED, wasReady).or(() -> Optional.of(vanished(id, wasReady)));
@@ -64,6 +65,14 @@ record WorkloadEnds(AgentContext agentContext) {
                 .map(kill -> wasReady
                         ? new End.Exited(status, agentContext.lastLines(id), kill.message())
                         : failed(id, kill.message()));
+    }
+
+    private Optional<End> reportedExit(SessionId id, int status, boolean wasReady) {
+        return agentContext
+                .recordOf(id)
+                .flatMap(record -> Optional.ofNullable(agentContext.kinds().get(record.kind())))
+                .flatMap(driver -> driver.exitCause(agentContext.lastLines(id)))
+                .map(cause -> wasReady ? new End.Exited(status, agentContext.lastLines(id), cause) : failed(id, cause));
     }
 
     private End exited(SessionId id, int status, boolean wasReady) {

@@ -144,6 +144,11 @@ public interface KindDriver {
         return false;
     }
 
+    /// Returns the reason that a session has logged for ending itself.
+    default Optional<Message> exitCause(List<String> lastLogLines) {
+        return Optional.empty();
+    }
+
     /// Returns what a suspended session has reported about its workspace. The report is in the log, because the log is
     /// all that remains of a pod or a job.
     default Optional<Workspace> savedWorkspace(List<String> lastLogLines) {

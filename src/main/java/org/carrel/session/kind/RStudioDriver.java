@@ -326,6 +326,15 @@ public final class RStudioDriver implements KindDriver {
     }
 
     @Override
+    public Optional<Message> exitCause(List<String> lastLogLines) {
+        if (lastLogLines.stream().noneMatch(line -> line.endsWith("carrel: R keeps dying in a safe start")))
+            return Optional.empty();
+        return Optional.of(Message.of(
+                "rstudio.keeps-dying",
+                "R exited repeatedly, even without your settings; ask an administrator to check the session's log"));
+    }
+
+    @Override
     public Optional<Workspace> savedWorkspace(List<String> lastLogLines) {
         return WorkspaceScript.parseReport(lastLogLines);
     }

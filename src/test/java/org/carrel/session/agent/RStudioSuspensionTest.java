@@ -1,6 +1,7 @@
 package org.carrel.session.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.ConnectException;
@@ -187,6 +188,23 @@ class RStudioSuspensionTest {
         configure(Map.of("R_PROFILE_USER", profile.toString()));
         assertThat(bench.startAndAwaitFailure(agent, "ada", "rstudio").sentence())
                 .contains("R exited");
+    }
+
+    @Test
+    void an_r_that_keeps_dying_ends_a_session_that_was_ready() throws Exception {
+        Path profile = Files.writeString(directory.resolve("class.R"), "\n");
+        configure(Map.of("R_PROFILE_USER", profile.toString()));
+        RStudioPage page = start();
+        long pid = Long.parseLong(page.value("Sys.getpid()"));
+        Files.writeString(profile, "q(\"no\", 1)\n");
+        ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+
+        Await.until("the session has ended", TIMEOUT, () -> {
+            // Each request makes the server start another R.
+            var _ = catchThrowable(page::initialize);
+            return agent.current().session(id).orElseThrow().state() instanceof SessionState.Ended;
+        });
+        assertThat(awaitEnd().sentence()).contains("even without your settings");
     }
 
     @Test

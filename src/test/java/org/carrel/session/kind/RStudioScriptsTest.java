@@ -91,6 +91,23 @@ class RStudioScriptsTest {
     }
 
     @Test
+    void an_r_that_also_dies_in_a_safe_start_stops_the_server() throws Exception {
+        Process server = start("sleep", "100");
+        try {
+            Files.writeString(temporary.resolve("server.pid"), Long.toString(server.pid()));
+            export("R_PROFILE=" + Files.writeString(home.resolve("site.R"), "q('no')\n"));
+            for (int attempt = 0; attempt < 3; attempt++) output(startR());
+            assertThat(server.isAlive()).isTrue();
+
+            assertThat(startR().waitFor()).isOne();
+            assertThat(server.waitFor()).isNotZero();
+            assertThat(temporary.resolve("keeps-dying")).exists();
+        } finally {
+            server.destroy();
+        }
+    }
+
+    @Test
     void a_workspace_that_kills_r_is_loaded_only_once() throws Exception {
         session("thesis <- 'kept'", SAVE);
         assertThat(startDyingInLoad(SAVED + "/environment").waitFor()).isNotZero();

@@ -48,6 +48,12 @@ class SafeStartTest {
         assertThat(reported()).contains("");
     }
 
+    @Test
+    void an_editor_that_has_made_its_own_safe_start_does_not_run_again() throws Exception {
+        assertThat(run("echo run; touch $CARREL_SAFE_REPORT; exit 1", false, Map.of()))
+                .containsExactly("run", "status 1");
+    }
+
     /// The cases are a normal exit, a failure after the start, a kill, and a stop during the start.
     @ParameterizedTest
     @ValueSource(strings = {"exit 0", ": >../socket; exit 1", "exit 137", "kill $PPID; exit 1"})
