@@ -55,6 +55,7 @@ sleep $1 if $profile =~ /Sys\.sleep\((\d+)\)/;
 exit 1 if $profile =~ /\bq\(/;
 # hooks.R does this when R has started.
 unlink "$ENV{CARREL_RSTUDIO_TMP}/loading" if $startup_file;
+unlink "$ENV{RSTUDIO_DATA_HOME}/carrel-safe-unfinished" if $ENV{CARREL_SAFE_START};
 my ($directory, $kept, $resumed) = open_state();
 my $port_token = '';
 # of the IDE's page; `polled` since it began

@@ -60,7 +60,11 @@ local(envir = new.env(parent = baseenv()), {
   # A killed R runs no more code, so a file says in advance what R is loading. rsession.sh looks for that file.
   loading_file <- file.path(Sys.getenv("CARREL_RSTUDIO_TMP"), "loading")
   note_loading <- function(file) try(suppressWarnings(cat(normalizePath(file), file = loading_file)), silent = TRUE)
-  finish_loading <- function(...) unlink(loading_file)
+  finish_loading <- function() unlink(loading_file)
+  finish_start <- function(...) {
+    finish_loading()
+    if (is_safe_start) unlink(file.path(state, "carrel-safe-unfinished"))
+  }
 
   # R calls .First.sys() after the profiles and .First() (?Startup).
   watch_profiles <- function() {
@@ -71,7 +75,7 @@ local(envir = new.env(parent = baseenv()), {
     replace_base(".First.sys", function() {
       replace_base(".First.sys", original)
       # From now on, an orderly exit is not a failure.
-      reg.finalizer(globalenv(), finish_loading, onexit = TRUE)
+      reg.finalizer(globalenv(), finish_start, onexit = TRUE)
       on.exit(finish_loading())
       original()
     })
@@ -120,7 +124,7 @@ local(envir = new.env(parent = baseenv()), {
   replace_base("load", guarded_load)
   setHook("rstudio.sessionInit", function(is_new) {
     replace_base("load", original_load)
-    finish_loading()
+    finish_start()
     if (is_safe_start) {
       cat("This is a safe start. R has skipped your profile, your packages and your saved workspace.\n")
       cat("If you save the workspace when you quit, R writes safe-start-DATE.RData instead of .RData.\n")

@@ -106,6 +106,12 @@ else
 fi
 if [ -n "${CARREL_SAFE_START:-}" ] || [ -f "$CARREL_RSTUDIO_TMP/safe" ]; then
     [ -d "$carrel_skipped" ] || /bin/sh "$carrel_base/swap.sh" skipped safe
+    # hooks.R deletes this file. If it remains, the state of an earlier safe start may have made R die or hang.
+    carrel_unfinished=$RSTUDIO_DATA_HOME/carrel-safe-unfinished
+    if [ -f "$carrel_unfinished" ] && has_saved_state; then
+        /bin/sh "$carrel_base/swap.sh" "unrestored-$(date +%s)-$$" none
+    fi
+    touch "$carrel_unfinished"
     # shellcheck disable=SC2034  # safe.sh reads it.
     carrel_cause=$(cat "$CARREL_RSTUDIO_TMP/safe" 2>/dev/null)
     # shellcheck source=/dev/null

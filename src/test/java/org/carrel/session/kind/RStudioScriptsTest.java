@@ -145,6 +145,19 @@ class RStudioScriptsTest {
         assertThat(session("load(Sys.glob('safe-start-*.RData'))", "cat(x)")).endsWith("8");
     }
 
+    /// The kill stands for the end of a session whose R hangs while it loads the workspace's packages.
+    @Test
+    void a_safe_start_does_not_resume_the_state_that_stopped_the_previous_one() throws Exception {
+        export("CARREL_SAFE_START=1");
+        session("thesis <- 'kept'", "dir.create('" + SAVED + "')", SAVE);
+        String hasState = "cat(dir.exists('" + SAVED + "'))";
+        assertThat(session(hasState)).endsWith("TRUE");
+        startR(RESTORE, "tools::pskill(Sys.getpid(), 9)").waitFor();
+
+        assertThat(session(hasState)).endsWith("FALSE");
+        assertThesisCanBeLoaded();
+    }
+
     private void export(String variables) throws IOException {
         Files.writeString(temporary.resolve("environment"), "export " + variables + "\n", StandardOpenOption.APPEND);
     }
