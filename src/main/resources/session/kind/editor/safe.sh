@@ -46,7 +46,8 @@ PATH=${CARREL_PATH:+$CARREL_PATH:}$PATH
 END
     cat >"$carrel_tmp/safe-shell" <<'END'
 #!/bin/sh
-[ "$1" != -l ] || shift
+# A login shell would ignore --rcfile. VS Code passes `-i -l` to find the variables for its extensions.
+case "$1 $2" in '-l '*) shift ;; '-i -l') shift 2 && set -- -i "$@" ;; esac
 exec bash --noprofile --rcfile "${0%/*}/safe-profile" "$@"
 END
     chmod 700 "$carrel_tmp/safe-shell" && export SHELL="$carrel_tmp/safe-shell"
@@ -60,9 +61,9 @@ mkdir -p "$carrel_safe/config/rstudio" "$carrel_safe/data" "$carrel_safe/jupyter
 export CARREL_NORMAL_DATA_HOME="${CARREL_NORMAL_DATA_HOME:-${XDG_DATA_HOME:-$HOME/.local/share}}"
 redirect XDG_CONFIG_HOME "$carrel_safe/config"
 redirect XDG_DATA_HOME "$carrel_safe/data"
-redirect RSTUDIO_CONFIG_HOME "$carrel_safe/config/rstudio"
+redirect RSTUDIO_CONFIG_HOME "$XDG_CONFIG_HOME/rstudio"
 redirect JUPYTER_CONFIG_DIR "$carrel_safe/jupyter"
-redirect JUPYTER_DATA_DIR "$carrel_safe/data/jupyter"
+redirect JUPYTER_DATA_DIR "$XDG_DATA_HOME/jupyter"
 redirect IPYTHONDIR "$carrel_safe/ipython"
 # PYTHONNOUSERSITE would make pip install into the app's Python, which may be shared, or lost with its container.
 redirect PYTHONUSERBASE "$carrel_safe/python"

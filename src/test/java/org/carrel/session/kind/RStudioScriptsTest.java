@@ -158,6 +158,19 @@ class RStudioScriptsTest {
         assertThesisCanBeLoaded();
     }
 
+    @Test
+    void a_safe_r_has_the_apps_variables_the_sites_files_and_the_courses_library(@TempDir Path site) throws Exception {
+        Files.writeString(site.resolve("profile"), "options(site = 'profile')\n");
+        Files.writeString(site.resolve("environ"), "SITE=environ\n");
+        Files.createDirectory(home.resolve("own-library"));
+        export("CARREL_SAFE_START=1 CLASS=stats R_PROFILE=%1$s/profile R_ENVIRON=%1$s/environ".formatted(site));
+        export("R_LIBS_USER=%s/own-library:%s".formatted(home, site));
+
+        assertThat(session("cat(Sys.getenv(c('CLASS', 'SITE')), getOption('site'), .libPaths())"))
+                .contains("stats environ profile", site.toString())
+                .doesNotContain("own-library");
+    }
+
     private void export(String variables) throws IOException {
         Files.writeString(temporary.resolve("environment"), "export " + variables + "\n", StandardOpenOption.APPEND);
     }

@@ -82,6 +82,32 @@ class SafeStartTest {
     }
 
     @Test
+    void a_safe_start_has_the_apps_directories_and_packages() throws Exception {
+        install("packages", "packages.sh");
+        Map<String, String> variables = Map.of(
+                "XDG_CONFIG_HOME", "/config",
+                "XDG_DATA_HOME", "/data",
+                "PYTHONUSERBASE", "/python",
+                "CARREL_R_ENVIRONMENT", "/course",
+                "CARREL_PYTHON_ENVIRONMENT", "/course");
+        String names = "RSTUDIO_CONFIG_HOME JUPYTER_DATA_DIR PYTHONUSERBASE R_LIBS_USER JUPYTER_PATH";
+        assertThat(run("sh ../packages.sh app-only printenv " + names, true, variables))
+                .containsExactly(
+                        "/config/rstudio",
+                        "/data/jupyter",
+                        "/python",
+                        safe() + "/R:/course/r-%v",
+                        "/course/library/_python/wheel-data/share/jupyter",
+                        "status 0");
+    }
+
+    @Test
+    void the_shell_that_vs_code_asks_for_its_variables_reads_the_machines_profile() throws Exception {
+        assertThat(run("$SHELL -i -l -c 'echo ${PATH%%:*}'", true, Map.of("CARREL_PATH", "/course")))
+                .endsWith("/course", "status 0");
+    }
+
+    @Test
     void a_safe_start_does_not_need_a_writable_home() throws Exception {
         Files.createFile(home.resolve(".safe-starts"));
         assertThat(run("cd $R_LIBS_USER && pwd", true, Map.of())).containsExactly(base + "/tmp/safe/R", "status 0");
