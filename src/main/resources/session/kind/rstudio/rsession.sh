@@ -45,6 +45,8 @@ fall_back_after_death_in_load() (
         ;;
     esac
     echo "carrel: R died while it was loading ${cause:-its startup files}" >&2
+    # Carrel fails a start after two exits. The first safe R must get its turn even if R has restarted before.
+    [ -f safe ] || rm -f exits
     printf %s "$cause" >safe
     rm -f loading
 )
@@ -95,8 +97,8 @@ await_previous_r || exit 0
 carrel_skipped=$RSTUDIO_DATA_HOME/workspaces/skipped
 if [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then
     end_session_if_r_keeps_dying
-    clean_up_after_previous_r
     fall_back_after_death_in_load
+    clean_up_after_previous_r
 else
     if [ -d "$carrel_skipped" ]; then
         /bin/sh "$carrel_base/swap.sh" safe skipped

@@ -91,6 +91,17 @@ class RStudioScriptsTest {
     }
 
     @Test
+    void an_earlier_restart_does_not_count_against_the_safe_start() throws Exception {
+        session();
+        Files.writeString(home.resolve(".Rprofile"), "q('no')\n");
+        output(startR());
+
+        assertThat(output(startR(INITIALIZE))).contains("This is a safe start");
+        assertThat(PerSessionRserver.keepsExiting(new LocalStateFiles(temporary)))
+                .isFalse();
+    }
+
+    @Test
     void an_r_that_also_dies_in_a_safe_start_stops_the_server() throws Exception {
         Process server = start("sleep", "100");
         try {
