@@ -10,7 +10,7 @@ RECORDERS='record-release survival-picture'
 SERIAL='ordinary-week sleep swap full-node random-faults
 kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines-mixed
 package tutorial tutorial-hardened setup from-jupyterhub
-editors editor-settings editor-tools rstudio rstudio-class rstudio-drain
+editors rstudio rstudio-class rstudio-drain
 pins pin-chain'
 # These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
 ALONE='arm64 class-start cluster-burst engine-overhead rserve-queue warm-sessions'

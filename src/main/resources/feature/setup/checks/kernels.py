@@ -14,7 +14,7 @@ TIMEOUT_SECONDS = 120
 # A kernel that somebody else has added must not stop the setup.
 REQUIRED = ("python3", "ir")
 LINES = {"python": "1 + 1", "r": "1 + 1", "julia": "1 + 1"}
-COURSE_PACKAGES = ("ipywidgets", "matplotlib", "nbgitpuller", "numpy", "pandas", "scipy")
+COURSE_PACKAGES = ("ipywidgets", "jupyter_server_proxy", "matplotlib", "nbgitpuller", "numpy", "pandas", "scipy")
 
 
 def run_line(name: str, line: str, socket: str) -> None:

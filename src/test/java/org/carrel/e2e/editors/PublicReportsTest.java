@@ -69,11 +69,14 @@ class PublicReportsTest {
         for (String user : team) server.machine.run("carrel user groups " + user + " --add team");
         String file = "group-folders/team/Untitled.ipynb";
         server.visit(team.getFirst(), Editor.JUPYTERLAB, "", first -> {
-            assertThat(contents(first, "POST", "group-folders/team", NEW_NOTEBOOK)).startsWith("201");
+            assertThat(contents(first, "POST", "group-folders/team", NEW_NOTEBOOK))
+                    .startsWith("201");
             server.visit(team.getLast(), Editor.JUPYTERLAB, "", second -> {
                 for (Sitting member : List.of(first, second, first)) {
-                    assertThat(contents(member, "PUT", file, NOTEBOOK.formatted(member.id))).startsWith("200");
-                    assertThat(contents(member, "POST", file + "/checkpoints", "")).startsWith("201");
+                    assertThat(contents(member, "PUT", file, NOTEBOOK.formatted(member.id)))
+                            .startsWith("200");
+                    assertThat(contents(member, "POST", file + "/checkpoints", ""))
+                            .startsWith("201");
                     assertThat(contents(first, "GET", file, null)).contains(member.id);
                 }
             });
@@ -101,9 +104,11 @@ class PublicReportsTest {
         Path started = Sitting.newFile();
         Path finished = Sitting.newFile();
         String id;
-        try (Sitting sitting = server.open(user, Editor.JUPYTERLAB, Origin.selected().getFirst(), "")) {
+        try (Sitting sitting =
+                server.open(user, Editor.JUPYTERLAB, Origin.selected().getFirst(), "")) {
             id = sitting.id;
-            sitting.submit("import time; open('%s', 'w'); time.sleep(110); open('%s', 'w')".formatted(started, finished));
+            sitting.submit(
+                    "import time; open('%s', 'w'); time.sleep(110); open('%s', 'w')".formatted(started, finished));
             sitting.await("the cell runs", () -> Files.exists(started));
         } finally {
             server.configure(Editor.JUPYTERLAB, "");
@@ -117,13 +122,15 @@ class PublicReportsTest {
     @MethodSource("jupyters")
     void notebooks_open_although_the_database_of_signatures_is_locked(Editor editor) throws Exception {
         server.visit(enroll("locked", editor), editor, "", sitting -> {
-            assertThat(contents(sitting, "PUT", "a.ipynb", NOTEBOOK.formatted("before"))).startsWith("201");
+            assertThat(contents(sitting, "PUT", "a.ipynb", NOTEBOOK.formatted("before")))
+                    .startsWith("201");
             Path locked = Sitting.newFile();
             sitting.startInTerminal("python3 -c 'import sqlite3, sys, time; db = sqlite3.connect(sys.argv[1]);"
                     + " db.execute(\"BEGIN EXCLUSIVE\"); open(sys.argv[2], \"w\"); time.sleep(600)'"
                     + " ~/.local/share/jupyter/nbsignatures.db " + locked);
             sitting.await("the database is locked", () -> Files.exists(locked));
-            assertThat(contents(sitting, "PUT", "a.ipynb", NOTEBOOK.formatted("after"))).startsWith("200");
+            assertThat(contents(sitting, "PUT", "a.ipynb", NOTEBOOK.formatted("after")))
+                    .startsWith("200");
             assertThat(contents(sitting, "GET", "a.ipynb", null)).contains("after");
             assertThat(contents(sitting, "POST", "", NEW_NOTEBOOK)).startsWith("201");
         });
@@ -135,8 +142,12 @@ class PublicReportsTest {
     void code_sees_the_variables_of_the_machine(Editor editor) throws Exception {
         String user = enroll("profile", editor);
         server.machine.run("echo 'export COURSE_DATA=/srv/course' >/etc/profile.d/course.sh");
-        server.visit(user, editor, "", sitting -> assertThat(sitting.evaluate(editor.language.variable("COURSE_DATA")))
-                .isEqualTo("/srv/course"));
+        server.visit(
+                user,
+                editor,
+                "",
+                sitting -> assertThat(sitting.evaluate(editor.language.variable("COURSE_DATA")))
+                        .isEqualTo("/srv/course"));
     }
 
     /// ministryofjustice/analytical-platform 9060
@@ -144,21 +155,29 @@ class PublicReportsTest {
     void rstudio_keeps_its_preferences_and_starts_if_they_belong_to_root() throws Exception {
         String user = enroll("prefs", Editor.RSTUDIO);
         String read = ".rs.readUiPref('num_spaces_for_tab')";
-        server.visit(user, Editor.RSTUDIO, "", sitting -> sitting.evaluate(".rs.writeUiPref('num_spaces_for_tab', 7L)"));
+        server.visit(
+                user, Editor.RSTUDIO, "", sitting -> sitting.evaluate(".rs.writeUiPref('num_spaces_for_tab', 7L)"));
         server.visit(user, Editor.RSTUDIO, "", sitting -> {
             assertThat(sitting.evaluate(read)).isEqualTo("7");
             assertThat(sitting.shell("find ~ ! -user $(id -u)")).isEmpty();
         });
-        server.machine.run("cd /var/lib/carrel/homes/" + user + "/.config; chown -R 0:0 rstudio; chmod -R go=rX rstudio");
-        server.visit(user, Editor.RSTUDIO, "", sitting -> sitting.evaluate(".rs.writeUiPref('num_spaces_for_tab', 5L)"));
-        server.visit(user, Editor.RSTUDIO, "", sitting -> assertThat(sitting.evaluate(read)).isEqualTo("5"));
+        server.machine.run(
+                "cd /var/lib/carrel/homes/" + user + "/.config; chown -R 0:0 rstudio; chmod -R go=rX rstudio");
+        server.visit(
+                user, Editor.RSTUDIO, "", sitting -> sitting.evaluate(".rs.writeUiPref('num_spaces_for_tab', 5L)"));
+        server.visit(
+                user,
+                Editor.RSTUDIO,
+                "",
+                sitting -> assertThat(sitting.evaluate(read)).isEqualTo("5"));
     }
 
     /// rstudio/rstudio 3333
     @Test
     void rstudio_shows_documents_if_the_temporary_directory_is_in_the_home() throws Exception {
         String user = enroll("tmp", Editor.RSTUDIO);
-        server.visit(user, Editor.RSTUDIO, "", sitting -> sitting.shell("mkdir ~/tmp; echo TMPDIR=$HOME/tmp >~/.Renviron"));
+        server.visit(
+                user, Editor.RSTUDIO, "", sitting -> sitting.shell("mkdir ~/tmp; echo TMPDIR=$HOME/tmp >~/.Renviron"));
         server.visit(user, Editor.RSTUDIO, "", sitting -> {
             assertThat(sitting.evaluate("tempdir()")).contains(user + "/tmp/");
             sitting.submit("plot(1:10); vignette()");
@@ -184,8 +203,9 @@ class PublicReportsTest {
         String user = enroll("keeps", Editor.VSCODE);
         server.visit(user, Editor.VSCODE, "", sitting -> {
             sitting.shell("echo '{\"window.title\": \"My own title\"}' >~/.local/share/code-server/User/settings.json");
-            sitting.shell("mkdir extension; echo '{\"name\": \"hello\", \"publisher\": \"course\", \"version\": \"1.0.0\","
-                    + " \"engines\": {\"vscode\": \"^1.60.0\"}}' >extension/package.json");
+            sitting.shell(
+                    "mkdir extension; echo '{\"name\": \"hello\", \"publisher\": \"course\", \"version\": \"1.0.0\","
+                            + " \"engines\": {\"vscode\": \"^1.60.0\"}}' >extension/package.json");
             assertThat(sitting.shell("python3 -m zipfile -c a.vsix extension; code-server --install-extension a.vsix"))
                     .contains("successfully installed");
         });
@@ -218,7 +238,7 @@ class PublicReportsTest {
     private static String contents(Sitting sitting, String method, String path, @Nullable String body) {
         String script = "([url, method, body]) => fetch(url, {method, body})"
                 + ".then(async response => response.status + ' ' + await response.text())";
-        return String.valueOf(
-                sitting.page.evaluate(script, Arrays.asList("/s/" + sitting.id + "/api/contents/" + path, method, body)));
+        return String.valueOf(sitting.page.evaluate(
+                script, Arrays.asList("/s/" + sitting.id + "/api/contents/" + path, method, body)));
     }
 }

@@ -15,26 +15,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Needs({Needs.Thing.ROOT, Needs.Thing.CHROMIUM})
 @LongScenario("editor-settings")
 class SafeStartContractTest {
-    private static final Origin ORIGIN = Origin.selected().getFirst();
-
     private static ClassServer server;
-
-    private interface Visit {
-        void run(Sitting sitting) throws Exception;
-    }
 
     static List<Editor> editors() {
         return Editor.selected();
     }
 
     static List<Editor> jupyters() {
-        return editors().stream()
-                .filter(List.of(Editor.JUPYTERLAB, Editor.NOTEBOOK)::contains)
-                .toList();
+        return Editor.selectedOf(Editor.JUPYTERLAB, Editor.NOTEBOOK);
     }
 
     static List<Editor> rstudio() {
-        return editors().stream().filter(Editor.RSTUDIO::equals).toList();
+        return Editor.selectedOf(Editor.RSTUDIO);
     }
 
     @BeforeAll
@@ -64,13 +56,13 @@ class SafeStartContractTest {
             case RSTUDIO -> "Sys.setenv(OWN = \"yes\")";
             case VSCODE -> "export OWN=yes";
         };
-        visit(user, editor, "", sitting -> write(sitting, file, line));
-        visit(user, editor, "?carrel-safe=1", sitting -> {
+        server.visit(user, editor, "", sitting -> write(sitting, file, line));
+        server.visit(user, editor, "?carrel-safe=1", sitting -> {
             assertThat(sitting.evaluate(editor.language.variable("OWN"))).isEmpty();
             assertThat(sitting.evaluate(editor.language.variable("CLASS"))).isEqualTo("stats");
             assertThat(sitting.awaitNotice("Safe start")).contains(file);
         });
-        visit(
+        server.visit(
                 user,
                 editor,
                 "",
@@ -83,27 +75,32 @@ class SafeStartContractTest {
     void jupyter_starts_although_the_users_settings_stop_it(Editor editor) throws Exception {
         String user = enroll("broken", editor);
         String file = "~/.jupyter/jupyter_config.py";
-        visit(user, editor, "", sitting -> write(sitting, file, "import os; os._exit(1)"));
-        visit(user, editor, "", sitting -> {
+        server.visit(user, editor, "", sitting -> write(sitting, file, "import os; os._exit(1)"));
+        server.visit(user, editor, "", sitting -> {
             assertThat(sitting.evaluate("6 * 7")).isEqualTo("42");
             assertThat(sitting.awaitNotice("Safe start")).contains(file);
             write(sitting, file, "c.NotebookApp.certfile = c.ServerApp.certfile = \"/missing.pem\"");
             sitting.shell(": >~/.jupyter/jupyter_notebook_config.json");
         });
-        visit(user, editor, "", sitting -> assertThat(sitting.evaluate("6 * 7")).isEqualTo("42"));
+        server.visit(
+                user,
+                editor,
+                "",
+                sitting -> assertThat(sitting.evaluate("6 * 7")).isEqualTo("42"));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("rstudio")
     void r_starts_although_its_profile_quits_and_a_later_start_has_the_old_objects(Editor editor) throws Exception {
         String user = enroll("quit", editor);
-        visit(user, editor, "", sitting -> sitting.evaluate("{x <- 7; writeLines('q(\"no\")', '~/.Rprofile')}"));
-        visit(user, editor, "", sitting -> {
+        server.visit(user, editor, "", sitting -> sitting.evaluate("{x <- 7; writeLines('q(\"no\")', '~/.Rprofile')}"));
+        server.visit(user, editor, "", sitting -> {
             assertThat(sitting.evaluate("exists('x')")).isEqualTo("FALSE");
             assertThat(sitting.awaitNotice("Safe start")).contains("~/.Rprofile");
             sitting.evaluate("{x <- 8; unlink('~/.Rprofile')}");
         });
-        visit(user, editor, "", sitting -> assertThat(sitting.evaluate("x")).isEqualTo("7"));
+        server.visit(
+                user, editor, "", sitting -> assertThat(sitting.evaluate("x")).isEqualTo("7"));
     }
 
     /// R shares the two vectors until it has saved them.
@@ -112,8 +109,8 @@ class SafeStartContractTest {
     void r_starts_although_its_workspace_exceeds_the_memory_limit(Editor editor) throws Exception {
         String user = enroll("large", editor);
         server.configure(editor, "memory-limit: 1G\n");
-        visit(user, editor, "", sitting -> sitting.evaluate("{d <- numeric(7e7); backup <- d; 1}"));
-        visit(user, editor, "", sitting -> {
+        server.visit(user, editor, "", sitting -> sitting.evaluate("{d <- numeric(7e7); backup <- d; 1}"));
+        server.visit(user, editor, "", sitting -> {
             sitting.awaitText("R did not restore a saved workspace");
             assertThat(sitting.evaluate("exists('d')")).isEqualTo("FALSE");
             assertThat(sitting.awaitNotice("Safe start")).contains("/unrestored-");
@@ -128,14 +125,5 @@ class SafeStartContractTest {
 
     private static void write(Sitting sitting, String file, String line) throws Exception {
         sitting.shell("mkdir -p $(dirname " + file + "); echo '" + line + "' >" + file);
-    }
-
-    private static void visit(String user, Editor editor, String query, Visit visit) throws Exception {
-        Sitting sitting = server.open(user, editor, ORIGIN, query);
-        try (sitting) {
-            visit.run(sitting);
-        } finally {
-            server.stop(sitting.id);
-        }
     }
 }

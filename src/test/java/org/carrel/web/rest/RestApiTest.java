@@ -557,7 +557,7 @@ class RestApiTest {
                 "{} | app: an app ID is required",
                 "{\"app\":null} | app: an app ID is required",
                 "{\"app\":\"faithful\",\"name\":\"a b\"} | name: ",
-                "{\"app\":\"faithful\",\"nme\":\"x\"} | unknown field \"nme\"; valid fields: app, choices, elsewhere, fresh, name, node, queue, ticket",
+                "{\"app\":\"faithful\",\"nme\":\"x\"} | unknown field \"nme\"; valid fields: app, choices, elsewhere, fresh, name, node, queue, safe, ticket",
                 "{\"app\":7} | field \"app\" has the wrong type; expected a string",
                 "{\"app\":[\"x\"]} | field \"app\" has the wrong type",
                 "{\"app\":\"faithful\",\"app\":\"counter\"} | Duplicate",
