@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prepares the shell and Git for an editor's terminals, and then runs the session's command (EditorEnvironment).
+# Prepares the variables, the home and Git for an editor, and then runs the session's command (EditorEnvironment).
 #   editor.sh COMMAND...
 # No failure here may prevent the start, because a user with a full or damaged home needs a session to repair it.
 carrel_directory=${0%/*}
@@ -51,6 +51,50 @@ add_git_defaults() {
     done
     export GIT_CONFIG_SYSTEM="$carrel_directory/tmp/.gitconfig"
 }
+
+# Another shell reads the files, so that a script which exits or hangs cannot stop the start.
+print_machine_variables() {
+    # shellcheck disable=SC2016  # That shell expands these variables.
+    timeout 10 "$(command -v bash || echo sh)" -c '{
+        while IFS== read -r name value; do
+            value=${value#[\"\'\'']}
+            command export "${name#export }=${value%[\"\'\'']}"
+        done </etc/environment
+        [ ! -r /etc/profile ] || . /etc/profile
+    } >/dev/null; exec /bin/sh -c "export -p"'
+}
+
+# Consoles and kernels get the variables of a login, as terminals do. Those of Carrel and of the app win.
+add_machine_variables() {
+    carrel_own=$(export -p)
+    command eval "$(print_machine_variables)"
+    carrel_rest=$PATH:
+    command eval "$carrel_own"
+    while [ -n "$carrel_rest" ]; do
+        carrel_next=${carrel_rest%%:*} carrel_rest=${carrel_rest#*:}
+        case :$PATH: in *:"$carrel_next":*) ;; *) PATH=$PATH${carrel_next:+:$carrel_next} ;; esac
+    done
+}
+
+# An editor cannot save its settings in what root has put into the home. The user may still rename and copy it.
+replace_foreign_settings() (
+    cd "$HOME" || exit
+    for path in .config .config/rstudio .config/rstudio/*.json .config/code-server .jupyter .jupyter/lab .ipython \
+        .local .local/share .local/share/code-server .local/share/jupyter .local/share/rstudio; do
+        # shellcheck disable=SC3067  # dash, Bash and BusyBox all have -O.
+        if [ ! -e "$path" ] || [ -L "$path" ] || [ -O "$path" ] || [ -w "$path" ]; then continue; fi
+        kept=$path.read-only-$(date +%s)
+        mv "$path" "$kept" 2>/dev/null || continue
+        echo "carrel: replaced ~/$path with a copy, because it belongs to another account; the original is ~/$kept" >&2
+        cp -RP "$kept" "$path"
+        chmod -R u+w "$path"
+    done
+)
+
+if [ "${CARREL_EDITOR_SETTINGS:-}" = 1 ]; then
+    add_machine_variables </dev/null 2>/dev/null
+    replace_foreign_settings
+fi
 
 case ${SHELL:-} in */nologin | */false) SHELL= ;; esac
 command -v "${SHELL:-}" >/dev/null || SHELL=$(command -v bash) || SHELL=/bin/sh
