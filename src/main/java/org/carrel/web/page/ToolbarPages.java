@@ -20,6 +20,7 @@ import org.carrel.base.http.Request;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.http.Routes;
 import org.carrel.base.http.Routes.Row;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
@@ -223,6 +224,8 @@ record ToolbarPages(
         try (var lease = open.lease()) {
             lease.recordInput(1);
         }
+        // An older gateway could not sign out of an editor that has outlasted the portal cookie.
+        if (MinimumVersion.V0_18.isMissedByAGateway(lookup.views().current())) return Answer.empty(204);
         return SignInPages.withHeaders(
                 Answer.empty(204),
                 auth.renewCookie(request.head(), destination.origin()).stream().toList());

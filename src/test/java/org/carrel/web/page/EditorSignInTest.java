@@ -20,6 +20,7 @@ import org.carrel.domain.route.ContentHost;
 import org.carrel.domain.session.Session;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.session.access.Lease;
+import org.carrel.support.TestMembers;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,14 @@ class EditorSignInTest {
         open(mode, "");
         for (int i = 0; i < 23; i++) assertThat(typeAfterBreak().status()).isEqualTo(204);
         assertThat(text(fetch(""))).isEqualTo(FORWARDED);
+        assertThat(typeAfterBreak().status()).isEqualTo(401);
+    }
+
+    @Test
+    void nothing_is_renewed_while_an_older_gateway_could_miss_the_sign_out() throws IOException {
+        open(Mode.WILDCARD, "");
+        fixture.agent.putMember(TestMembers.withVersion(2, "0.17.0"));
+        assertThat(typeAfterBreak().status()).isEqualTo(204);
         assertThat(typeAfterBreak().status()).isEqualTo(401);
     }
 
