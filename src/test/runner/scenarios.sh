@@ -6,11 +6,11 @@
 # These write files into the checkout and are not tests, so `--long all` leaves them out.
 RECORDERS='record-release survival-picture'
 # With --jobs, the scenarios of one line run one after the other. They share the machine's swap, the Debian systems in
-# the cache, or a conda environment, or they would overload the machine together.
-SERIAL='ordinary-week sleep swap full-node random-faults
+# the cache, a port or a conda environment, or they would overload the machine together.
+SERIAL='editors editor-settings editor-tools ordinary-week sleep swap full-node random-faults
 kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines-mixed
 package tutorial tutorial-hardened setup from-jupyterhub
-editors rstudio rstudio-class rstudio-drain
+rstudio rstudio-class rstudio-drain
 pins pin-chain'
 # These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
 ALONE='arm64 class-start cluster-burst engine-overhead rserve-queue warm-sessions'

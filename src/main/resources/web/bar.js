@@ -342,7 +342,7 @@
     else root.append(fresh);
     if (card && !old?.matches(".veil")) fresh.firstChild.focus(); // not a way out: who types on presses none by accident
     else if (held) (fresh.querySelector(`[data-act="${held}"]`) ?? fresh.querySelector("a, button"))?.focus();
-    if (state.notices?.length || state.outOfMemory || state.usesFormerHome || isSafeStart() || root.querySelector(".told")) notices().catch(() => {});
+    if (state.notices?.length || state.outOfMemory || state.usesFormerHome || state.safeStart || root.querySelector(".told")) notices().catch(() => {});
     if (consent || asker()) askConsent().catch(() => (consent = undefined));
   }
 
@@ -370,14 +370,14 @@
     return state.usesFormerHome && !hasEnded() ? [{ kind: "warning", text: t("former-home-why"), until: state.session }] : [];
   }
 
-  function isSafeStart() {
-    return typeof state.safeStart === "string" && !hasEnded();
+  function safeStartNotice() {
+    if (!state.safeStart || hasEnded()) return [];
+    const file = state.safeStart.file && t("safe-file", state.safeStart);
+    return [{ kind: "warning", text: `${t(offersSafeStart() ? "safe-offer" : "safe-why")} ${file}`.trim(), until: state.session }];
   }
 
-  function safeStartNotice() {
-    if (!isSafeStart()) return [];
-    const file = state.safeStart && t("safe-file", { file: state.safeStart });
-    return [{ kind: "warning", text: `${t("safe-why")} ${file}`.trim(), until: state.session }];
+  function offersSafeStart() {
+    return state.safeStart?.isOffer && state.safeUrl;
   }
 
   function restartSafely() {
@@ -386,7 +386,7 @@
   }
 
   function pill() {
-    const folded = remembered("carrel.bar.folded") && !near() && !asking && !outage() && outdated() !== "withdrawn";
+    const folded = remembered("carrel.bar.folded") && !near() && !asking && !outage() && !offersSafeStart() && outdated() !== "withdrawn";
     const title = state.name === "default" ? state.appTitle : `${state.appTitle} · ${state.name}`;
     const name = state.owner ? `${state.names?.[state.owner] ?? state.owner}: ${title}` : title;
     const bar = element("div", {
@@ -400,7 +400,7 @@
     }
     if (asking) {
       bar.append(element("span", {}, workspace() || t("sure")), button(restarts ? "restart" : "yes", "danger", stop), button("no", "", () => ask(false)));
-      if (state.safeUrl) bar.append(button("safe-restart", "", restartSafely));
+      if (state.safeUrl && !skipsSettings) bar.append(button("safe-restart", "", restartSafely));
       return bar;
     }
     // in a tab of its own: what was set on this page stays
@@ -414,6 +414,7 @@
     if (silent()) bar.append(element("a", { class: "keep", href: state.startUrl, "data-act": "anew", ...restartTarget() }, t("anew")));
     else if (lost === "signed-out" && !FRAMED) bar.append(element("a", { class: "keep", href: signInUrl(), "data-act": "sign-in", ...NEW_TAB }, t("sign-in")));
     else if (isOver()) bar.append(button("reload", "keep", () => location.reload()));
+    if (offersSafeStart() && !outage()) bar.append(button("safe-restart", "keep", () => ask(true, true, true)));
     if (near() && !state.stopsAnyway) bar.append(button("keep", "keep", keep));
     if (state.state === "ready" && !silent() && !state.owner) {
       if (state.roles?.length || state.sharing) bar.append(shareButton());
@@ -620,9 +621,9 @@
     }, 4000);
   }
 
-  function ask(whether, toRestart = false) {
+  function ask(whether, toRestart = false, isSafe = false) {
     restarts = toRestart;
-    skipsSettings = false;
+    skipsSettings = isSafe;
     asking = whether;
     render();
     root.querySelector(`[data-act="${whether ? "no" : "stop"}"]`)?.focus();

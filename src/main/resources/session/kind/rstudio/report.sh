@@ -52,10 +52,20 @@ copy_state() {
     update "$run/exits" "$line"
 }
 
+# Offers a safe start while R seems to hang in the profile or the workspace that hooks.R has named (SafeStart).
+offer_safe_start() {
+    read_line "$CARREL_RSTUDIO_TMP/loading"
+    if [ -n "$line" ]; then loading_seconds=$((${loading_seconds:-0} + 1)); else loading_seconds=0; fi
+    case $line in "$HOME"/*) line="~${line#"$HOME"}" ;; esac
+    if [ "$loading_seconds" -ge 30 ]; then update "$run/safe-start-offer" "$line"
+    elif [ -f "$run/safe-start-offer" ]; then rm -f "$run/safe-start-offer"; fi
+}
+
 while kill -0 "$parent" && [ -n "$socket" ] && [ ! -S "$socket" ]; do sleep 0.1; done
 while kill -0 "$parent"; do
     # rserver closes its socket to the gateway's group at some time after creating it.
     [ -z "$socket" ] || chmod 770 "$socket"
     copy_state
+    offer_safe_start
     sleep 1
 done

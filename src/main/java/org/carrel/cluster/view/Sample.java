@@ -14,8 +14,6 @@ import org.carrel.domain.session.StopEffect;
 /// @param lastInput the time of the user's last activity
 /// @param project the current project directory, if the app reports one
 /// @param isOutdated whether the app's settings or packages had changed when the session last woke
-/// @param safeStart present if the editor runs without its user's settings. The value names the file to check,
-///     and may be empty
 public record Sample(
         double cpuPercent,
         long memoryBytes,
@@ -27,7 +25,7 @@ public record Sample(
         Optional<String> project,
         StopEffect stopEffect,
         boolean isOutdated,
-        Optional<String> safeStart) {
+        Optional<SafeStartReport> safeStart) {
     public Sample {
         cpuHistory = List.copyOf(cpuHistory);
         memoryHistory = List.copyOf(memoryHistory);
@@ -87,7 +85,7 @@ public record Sample(
                 safeStart);
     }
 
-    public Sample withSafeStart(Optional<String> file) {
+    public Sample withSafeStart(Optional<SafeStartReport> report) {
         return new Sample(
                 cpuPercent,
                 memoryBytes,
@@ -99,6 +97,6 @@ public record Sample(
                 project,
                 stopEffect,
                 isOutdated,
-                file);
+                report);
     }
 }

@@ -109,7 +109,8 @@ public final class NodeMessages {
             @Nullable Boolean anyway,
             @Nullable String stopEffect,
             @Nullable Boolean outdated,
-            @Nullable String safeStart) {}
+            @Nullable String safeStartFile,
+            @Nullable Boolean safeStartOffer) {}
 
     /// @param mark an opaque cursor for the next request
     /// @param whole true if all sessions are listed, false if only the changes since the request's cursor are

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.carrel.cluster.view.SafeStartReport;
 import org.carrel.cluster.view.Sample;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.SessionId;
@@ -55,7 +56,8 @@ final class RemoteSamples {
                         ? null
                         : sample.stopEffect().name(),
                 sample.isOutdated() ? Boolean.TRUE : null,
-                sample.safeStart().orElse(null));
+                sample.safeStart().map(SafeStartReport::file).orElse(null),
+                sample.safeStart().map(SafeStartReport::isOffer).orElse(null));
     }
 
     /// Combines the samples from another node with their history.
@@ -85,7 +87,10 @@ final class RemoteSamples {
                 Optional.ofNullable(json.project()).filter(it -> it.length() <= MAX_PROJECT_LENGTH),
                 stopEffect(json),
                 Boolean.TRUE.equals(json.outdated()),
-                Optional.ofNullable(json.safeStart()).map(it -> it.length() <= MAX_PROJECT_LENGTH ? it : ""));
+                Optional.ofNullable(json.safeStartFile())
+                        .map(file -> new SafeStartReport(
+                                Boolean.TRUE.equals(json.safeStartOffer()),
+                                file.length() <= MAX_PROJECT_LENGTH ? file : "")));
     }
 
     private static StopEffect stopEffect(SampleJson json) {

@@ -293,7 +293,7 @@ final class SessionMonitor implements AutoCloseable {
         SessionRuntime runtime = target.runtime();
         if (driver == null || driver.startupFiles().isEmpty()) return;
         try {
-            SafeStart.reported(agentContext.stateFiles(runtime.record())).ifPresent(runtime::recordSafeStart);
+            runtime.recordSafeStart(SafeStart.reported(agentContext.stateFiles(runtime.record())));
         } catch (IOException e) {
             log.debug(
                     "could not check for a safe start session={} cause={}",

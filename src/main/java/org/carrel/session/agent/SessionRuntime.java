@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import org.carrel.cluster.view.SafeStartReport;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.session.Handle;
@@ -43,7 +44,7 @@ final class SessionRuntime {
     private volatile MemoryUse pagedMemory = MemoryUse.NONE;
     private volatile boolean isOutdatedCheckDue;
     private volatile boolean isOutdated;
-    private volatile Optional<String> safeStart = Optional.empty();
+    private volatile Optional<SafeStartReport> safeStart = Optional.empty();
     private volatile boolean visited = true;
     private volatile boolean queued;
     private volatile Optional<Instant> disconnectedSince = Optional.empty();
@@ -189,13 +190,12 @@ final class SessionRuntime {
         return isOutdated;
     }
 
-    /// See `Sample.safeStart`.
-    Optional<String> safeStart() {
+    Optional<SafeStartReport> safeStart() {
         return safeStart;
     }
 
-    void recordSafeStart(String file) {
-        safeStart = Optional.of(file);
+    void recordSafeStart(Optional<SafeStartReport> report) {
+        safeStart = report;
     }
 
     /// Returns where the session's memory was when it was last measured asleep.

@@ -54,9 +54,11 @@ public final class JupyterDriver implements KindDriver {
                                     "large_files.py",
                                     "previews.py",
                                     "restarts.py",
+                                    "safe_offer.py",
                                     "startup.py",
                                     "settings.py",
                                     "settings_files.py",
+                                    "signatures.py",
                                     "terminal.py")))
                     .values());
     private static final String FIND_JUPYTER = "find-jupyter.sh";
@@ -264,6 +266,8 @@ public final class JupyterDriver implements KindDriver {
                 c.KernelManager.transport = 'ipc'
                 shorten_kernel_sockets()
                 mark_restarted_kernels_idle()
+                tolerate_unusable_signatures()
+                offer_safe_start_for_failing_kernels()
                 if not may_use_language_servers():
                     c.LanguageServerManager.setdefault('autodetect', False)
                 warn_about_missing_bytecode()

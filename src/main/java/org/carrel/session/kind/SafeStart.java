@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.view.SafeStartReport;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.WorkspaceScript;
 import org.carrel.session.kind.KindDriver.Plan;
@@ -18,6 +19,7 @@ public final class SafeStart {
     private static final Map<String, String> FILES =
             BundledFiles.read("/session/kind/editor/", List.of(SCRIPT, "safe.sh"));
     private static final String REPORT_FILE = "safe-start";
+    private static final String OFFER_FILE = REPORT_FILE + "-offer";
 
     private SafeStart() {}
 
@@ -37,10 +39,10 @@ public final class SafeStart {
         return new Plan(argv, environment, plan.directory(), files, plan.inject(), plan.probe(), plan.port());
     }
 
-    /// Returns empty unless the session reports a safe start. The value is the file that the user should check,
-    /// or an empty string if the session cannot name one.
-    public static Optional<String> reported(StateFiles files) throws IOException {
-        return Optional.ofNullable(files.read(REPORT_FILE).get(REPORT_FILE))
-                .map(file -> file.replaceAll("\\p{Cntrl}", "?"));
+    public static Optional<SafeStartReport> reported(StateFiles files) throws IOException {
+        for (String name : List.of(REPORT_FILE, OFFER_FILE))
+            if (files.read(name).get(name) instanceof String file)
+                return Optional.of(new SafeStartReport(name.equals(OFFER_FILE), file.replaceAll("\\p{Cntrl}", "?")));
+        return Optional.empty();
     }
 }

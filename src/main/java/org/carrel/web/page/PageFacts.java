@@ -10,6 +10,7 @@ import org.carrel.api.OutOfMemoryInfo;
 import org.carrel.api.SharingInfo;
 import org.carrel.api.WaitInfo;
 import org.carrel.api.WorkspaceInfo;
+import org.carrel.cluster.view.SafeStartReport;
 import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -378,7 +379,7 @@ public interface PageFacts {
     /// @param silentSince when the session's node became unreachable. The other fields have not been updated since
     ///     then
     /// @param safeUrl the URL that starts the viewer's own editor again without the viewer's settings
-    /// @param safeStart see `Sample.safeStart`. Only the owner receives it
+    /// @param safeStart only the owner receives it
     /// @param roles the roles that the owner can give to others; empty if the session cannot be shared
     /// @param adminsEnter whether administrators can join without approval
     /// @param hasSecrets whether participants could read the viewer's personal secrets
@@ -411,7 +412,7 @@ public interface PageFacts {
             String portalUrl,
             String startUrl,
             @Nullable String safeUrl,
-            @Nullable String safeStart,
+            @Nullable SafeStartReport safeStart,
             List<String> roles,
             boolean adminsEnter,
             boolean hasSecrets,

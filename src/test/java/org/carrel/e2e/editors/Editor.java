@@ -29,9 +29,14 @@ public enum Editor {
         }
 
         @Override
-        Page openConsole(Page page) {
+        Page startConsole(Page page) {
             launch(page, "Python 3");
-            page.locator("#jp-main-statusbar").getByText("| Idle").waitFor();
+            return page;
+        }
+
+        @Override
+        Page openConsole(Page page) {
+            startConsole(page).locator("#jp-main-statusbar").getByText("| Idle").waitFor();
             return page;
         }
 
@@ -63,8 +68,13 @@ public enum Editor {
         }
 
         @Override
+        Page startConsole(Page page) {
+            return create(page, "#kernel-python3 a");
+        }
+
+        @Override
         Page openConsole(Page page) {
-            Page notebook = create(page, "#kernel-python3 a");
+            Page notebook = startConsole(page);
             notebook.locator(".kernel_idle_icon").waitFor();
             return notebook;
         }
@@ -120,15 +130,26 @@ public enum Editor {
 
         @Override
         void showTerminal(Page terminal) {
-            terminal.click("#rstudio_workbench_tab_terminal");
+            select(terminal, "terminal", ".xterm");
+        }
+
+        @Override
+        Page startConsole(Page page) {
+            submit(page, ".rs.api.restartSession()");
+            return page;
         }
 
         @Override
         void submit(Page console, String code) {
-            console.click("#rstudio_workbench_tab_console");
+            select(console, "console", "#rstudio_console_input");
             console.locator("#rstudio_console_input textarea").focus();
             console.keyboard().insertText(code);
             console.keyboard().press("Enter");
+        }
+
+        /// Two quick clicks on a tab would count as a double click, which rearranges the panes.
+        private static void select(Page page, String tab, String content) {
+            if (page.locator(content + ":visible").count() == 0) page.click("#rstudio_workbench_tab_" + tab);
         }
     };
 
@@ -163,6 +184,12 @@ public enum Editor {
     abstract Page openTerminal(Page page) throws Exception;
 
     void showTerminal(Page terminal) {}
+
+    /// Starts a new kernel or R, and does not wait for it.
+    /// @return the browser tab that has the console or notebook
+    Page startConsole(Page page) {
+        return page;
+    }
 
     /// @return the browser tab that has the console or notebook
     Page openConsole(Page page) {

@@ -141,13 +141,16 @@ class PublicReportsTest {
     @MethodSource("editors")
     void code_sees_the_variables_of_the_machine(Editor editor) throws Exception {
         String user = enroll("profile", editor);
-        server.machine.run("echo 'export COURSE_DATA=/srv/course' >/etc/profile.d/course.sh");
+        server.machine.run("""
+                printf '%s\\n' '# For all users' 'COURSE="Statistics 1"' >/etc/environment
+                echo 'export COURSE_DATA="/srv/$COURSE"' >/etc/profile.d/course.sh
+                """);
         server.visit(
                 user,
                 editor,
                 "",
                 sitting -> assertThat(sitting.evaluate(editor.language.variable("COURSE_DATA")))
-                        .isEqualTo("/srv/course"));
+                        .isEqualTo("/srv/Statistics 1"));
     }
 
     /// ministryofjustice/analytical-platform 9060

@@ -2,13 +2,17 @@ package org.carrel.e2e.editors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Dialog;
+import com.microsoft.playwright.Page;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks with the real editors that a user's own files cannot lock the user out (docs/adr/0148).
@@ -101,6 +105,41 @@ class SafeStartContractTest {
         });
         server.visit(
                 user, editor, "", sitting -> assertThat(sitting.evaluate("x")).isEqualTo("7"));
+    }
+
+    static Stream<Arguments> failingConsoles() {
+        String startup = "~/.ipython/profile_default/startup/own.py";
+        return Stream.of(
+                        Arguments.of(Editor.JUPYTERLAB, "hangs", startup, "while True: __import__(\"time\").sleep(1)"),
+                        Arguments.of(Editor.JUPYTERLAB, "dies", startup, "import os; os._exit(1)"),
+                        Arguments.of(Editor.NOTEBOOK, "hangs", startup, "while True: __import__(\"time\").sleep(1)"),
+                        Arguments.of(Editor.NOTEBOOK, "dies", startup, "import os; os._exit(1)"),
+                        Arguments.of(Editor.RSTUDIO, "hangs", "~/.Rprofile", "repeat Sys.sleep(1)"))
+                .filter(it -> editors().contains(it.get()[0]));
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("failingConsoles")
+    void the_toolbar_offers_a_safe_start_if_a_kernel_or_r_does_not_start(
+            Editor editor, String how, String file, String line) throws Exception {
+        try (Sitting broken =
+                server.open(enroll(how, editor), editor, Origin.selected().getFirst(), "")) {
+            write(broken, file, line);
+            Page tab = editor.startConsole(broken.page);
+            Sitting safe = Sitting.withScreenshots(tab, () -> {
+                assertThat(tab.locator("carrel-bar")
+                                .getByText("has not started")
+                                .textContent())
+                        .contains(file);
+                tab.click("carrel-bar [data-act=safe-restart]");
+                tab.onDialog(Dialog::accept);
+                tab.click("carrel-bar [data-act=restart]");
+                tab.waitForURL(url -> !url.contains(broken.id));
+                return Sitting.awaitEditor(tab, editor);
+            });
+            assertThat(safe.evaluate("6 * 7")).isEqualTo("42");
+            server.stop(safe.id);
+        }
     }
 
     /// R shares the two vectors until it has saved them.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.cluster.view.SafeStartReport;
 import org.carrel.cluster.view.Sample;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.SessionId;
@@ -55,8 +56,9 @@ class RemoteSamplesTest {
 
     @Test
     void other_nodes_learn_of_a_safe_start() {
-        Sample sent = sample(1, new IdleVerdict.Stop(Message.plain("x"))).withSafeStart(Optional.of("~/.Rprofile"));
-        assertThat(transfer(Map.of(ID, sent), Map.of()).get(ID).safeStart()).contains("~/.Rprofile");
+        var offer = new SafeStartReport(true, "~/.Rprofile");
+        Sample sent = sample(1, new IdleVerdict.Stop(Message.plain("x"))).withSafeStart(Optional.of(offer));
+        assertThat(transfer(Map.of(ID, sent), Map.of()).get(ID).safeStart()).contains(offer);
     }
 
     @Test
@@ -79,7 +81,7 @@ class RemoteSamplesTest {
         for (int i = 0; i < 100; i++)
             known = transfer(Map.of(ID, sample(i, new IdleVerdict.Stop(Message.plain("x")))), known);
         assertThat(known.get(ID).cpuHistory()).hasSize(60).endsWith(98.0, 99.0);
-        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null, null, null);
+        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null, null, null, null);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of(ID.value(), odd), Map.of(), Set.of(ID)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of("../etc", odd), Map.of(), Set.of(ID)))

@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.view.SafeStartReport;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.junit.jupiter.api.BeforeEach;
@@ -162,6 +163,6 @@ class SafeStartTest {
     }
 
     private Optional<String> reported() throws IOException {
-        return SafeStart.reported(new LocalStateFiles(base));
+        return SafeStart.reported(new LocalStateFiles(base)).map(SafeStartReport::file);
     }
 }
