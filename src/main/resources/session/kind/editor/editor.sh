@@ -80,7 +80,7 @@ add_machine_variables() {
 replace_foreign_settings() (
     cd "$HOME" || exit
     for path in .config .config/rstudio .config/rstudio/*.json .config/code-server .jupyter .jupyter/lab .ipython \
-        .local .local/share .local/share/code-server .local/share/jupyter .local/share/rstudio; do
+        .local .local/share .local/share/code-server .local/share/jupyter .local/share/rstudio .local/share/rstudio-apps; do
         # shellcheck disable=SC3067  # dash, Bash and BusyBox all have -O.
         if [ ! -e "$path" ] || [ -L "$path" ] || [ -O "$path" ] || [ -w "$path" ]; then continue; fi
         kept=$path.read-only-$(date +%s)

@@ -124,6 +124,13 @@ public enum Editor {
 
     RSTUDIO("rstudio", Language.R, "#rstudio_workbench_tab_console") {
         @Override
+        void prepare(Page page) {
+            // RStudio reports an R that has died before this one.
+            page.addLocatorHandler(
+                    page.locator(".gwt-DialogBox:has-text('R Session Error') button:has-text('OK')"), Locator::click);
+        }
+
+        @Override
         Page openTerminal(Page page) {
             return page;
         }
@@ -149,7 +156,10 @@ public enum Editor {
 
         /// Two quick clicks on a tab would count as a double click, which rearranges the panes.
         private static void select(Page page, String tab, String content) {
-            if (page.locator(content + ":visible").count() == 0) page.click("#rstudio_workbench_tab_" + tab);
+            Locator label = page.locator("#rstudio_workbench_tab_" + tab);
+            // Playwright runs the handler before a pointer action.
+            label.hover();
+            if (page.locator(content + ":visible").count() == 0) label.click();
         }
     };
 
