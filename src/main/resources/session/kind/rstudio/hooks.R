@@ -71,13 +71,15 @@ local(envir = new.env(parent = baseenv()), {
     profiles <- c(Sys.getenv("R_PROFILE_USER"), ".Rprofile", "~/.Rprofile")
     profile <- profiles[match(TRUE, file.exists(profiles), nomatch = 0)]
     note_loading(setdiff(profile, "/dev/null"))
-    original <- .First.sys
+    originals <- mget(c(".First.sys", "q", "quit"), baseenv())
+    # When R quits, RStudio deletes the saved workspace, even if R has not restored it yet (RStdCallbacks.cpp).
+    for (name in c("q", "quit")) replace_base(name, function(...) tools::pskill(Sys.getpid(), tools::SIGKILL))
     replace_base(".First.sys", function() {
-      replace_base(".First.sys", original)
+      for (name in names(originals)) replace_base(name, originals[[name]])
       # From now on, an orderly exit is not a failure.
       reg.finalizer(globalenv(), finish_start, onexit = TRUE)
       on.exit(finish_loading())
-      original()
+      originals$.First.sys()
     })
   }
 

@@ -63,7 +63,10 @@ class RStudioScriptsTest {
     @Test
     void a_profile_that_quits_leads_to_a_safe_start_and_each_kind_of_start_keeps_its_own_objects() throws Exception {
         session("x <- 7", SAVE);
-        Files.writeString(home.resolve(".Rprofile"), "q('no')\n");
+        // RStudio deletes the saved state whenever R quits.
+        Files.writeString(
+                home.resolve(".Rprofile"),
+                "invisible(reg.finalizer(globalenv(), function(e) unlink('" + SAVED + "', TRUE), TRUE)); q('no')\n");
         assertThat(session("cat('started')")).isEmpty();
 
         String saveOther = "x <- 8; dir.create('" + SAVED + "'); " + SAVE;
