@@ -73,6 +73,16 @@ public final class JupyterDriver implements KindDriver {
     private static final ProxyRules.Polls POLLS = new ProxyRules.Polls(
             Set.of("/lab/api/workspaces/", "/api/collaboration/", "/api/yjs/"), "Sec-Purpose", "prefetch");
 
+    /// The extensions are those of the workbench, which use no relative `import()` (ADR 101).
+    private static final String[] SHARED_SCRIPTS = {
+        "/static/lab/", "/static/notebook/", "/static/tree/", "/static/components/",
+        "/lab/extensions/@jupyter-notebook/lab-extension/",
+        "/lab/extensions/@jupyter-server/resource-usage/",
+        "/lab/extensions/@jupyter-widgets/jupyterlab-manager/",
+        "/lab/extensions/@jupyterhub/jupyter-server-proxy/",
+        "/lab/extensions/jupyterlab_pygments/"
+    };
+
     private static final String LAB = "jupyter-lab";
     private static final String NOTEBOOK = "jupyter-notebook";
     private static final Pattern PROGRAMS = Pattern.compile("jupyter(-?lab|-notebook|-nbclassic)?");
@@ -142,7 +152,7 @@ public final class JupyterDriver implements KindDriver {
                         Optional.of(POLLS),
                         Optional.empty(),
                         Optional.empty())
-                .withSharedScripts("/static/lab/", "/static/notebook/", "/static/tree/", "/static/components/");
+                .withSharedScripts(SHARED_SCRIPTS);
     }
 
     @Override

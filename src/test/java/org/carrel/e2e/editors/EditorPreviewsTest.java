@@ -178,6 +178,20 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
                         .textContent());
     }
 
+    @Test
+    void a_widget_works_and_the_gauge_shows_the_limit() throws Exception {
+        assumeTrue(editor == Editor.JUPYTERLAB);
+        sitting.submit("import ipywidgets; ipywidgets.Button(description='from ' + 'widgets')");
+        sitting.awaitText("from widgets");
+        sitting.awaitText("/ 2.00 GB");
+    }
+
+    @Test
+    void the_toolbar_has_a_gauge_if_the_editor_has_none() throws Exception {
+        assumeTrue(editor == Editor.NOTEBOOK || editor == Editor.VSCODE);
+        sitting.awaitText("% of 2 GiB");
+    }
+
     private void assertOpens(String command, int port, String path, String selector) throws Exception {
         sitting.shell(command + " </dev/null >/dev/null 2>&1 & echo started");
         String address = addressOf(port) + path;
