@@ -66,6 +66,7 @@
   async function start() {
     state = await read("state");
     if (isEditor()) reportInput();
+    if (state.kind === "rstudio") openLocalLinksAsPreviews();
     words = await messages();
     if (state.apiUrl) import(new URL("web/apidocs.js", base)).then((it) => it.showStableAddress(new URL("..", base).href, state.apiUrl, t("api-key"))).catch(() => {});
     const { loadTemplates, translate } = await import(new URL("web/translate.js", base));
@@ -91,6 +92,15 @@
 
   function isEditor() {
     return ["jupyter", "rstudio", "vscode"].includes(state.kind);
+  }
+
+  /** RStudio's terminal opens links unchanged, and only R knows the proxy's address for a port (hooks.R). */
+  function openLocalLinksAsPreviews() {
+    const open = window.open.bind(window);
+    window.open = (link, ...rest) => {
+      const isLocal = /^http:\/\/(localhost|127\.0\.0\.1):\d+/.test(`${link}`) && !`${link}`.startsWith(location.origin) && !`${link}`.startsWith(state.portalUrl);
+      return open(isLocal ? new URL(`../custom/carrel-preview?url=${encodeURIComponent(`${link}`)}`, base) : link, ...rest);
+    };
   }
 
   /** The gateway cannot see typing. A report also renews the cookie, and shows whether the editor can save (ADR 151). */

@@ -69,6 +69,8 @@ record EditorVariables(Settings.Sessions settings, KindRegistry kinds) {
             // Streamlit would refuse the WebSocket of its own page.
             variables.put(PREVIEW_PATH, "./");
             variables.put("STREAMLIT_SERVER_ENABLE_CORS", "false");
+            // RStudio sets DISPLAY, so Streamlit would ask for an email address and look for a desktop's browser.
+            variables.put("STREAMLIT_SERVER_HEADLESS", "true");
         }
         return variables;
     }

@@ -15,6 +15,16 @@ local(envir = new.env(parent = baseenv()), {
   })
   setHook("shiny.onAppStop", function(url) unlink(port_file))
 
+  # A link in the terminal leads to the user's own computer. The toolbar opens this address instead (bar.js).
+  redirect_to_preview <- function(path, query, ...) {
+    proxied <- get(".rs.api.translateLocalUrl", "tools:rstudio")(query[["url"]])
+    if (!grepl("^p6?/[[:graph:]]+$", proxied)) return(list("This is not a local address.", "text/plain", NULL, 400L))
+    list("", "text/plain", paste0("Location: ../", proxied), 302L)
+  }
+  setHook("rstudio.sessionInit", function(is_new) {
+    assign("carrel-preview", redirect_to_preview, get(".httpd.handlers.env", asNamespace("tools")))
+  })
+
   # In a project without packages, renv 1.0.7 asks from .Rprofile whether to restore them. RStudio cannot show a
   # question that early, and its page stays blank. The name distinguishes this value from one that a profile sets.
   during_startup <- c(carrel = FALSE)

@@ -3,11 +3,14 @@ package org.carrel.e2e.editors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.carrel.api.SessionInfo;
 import org.carrel.support.Needs;
@@ -44,6 +47,7 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
                 def do_GET(self):
                     self.send_response(200)
                     self.send_header("Content-Type", "text/plain")
+                    self.send_header("Content-Length", "12")
                     self.end_headers()
                     self.wfile.write(b"private page")
             socketserver.TCPServer.allow_reuse_address = True
@@ -114,6 +118,7 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
 
     @AfterParameterizedClassInvocation
     static void endSession() throws Exception {
+        System.out.println(sitting.shell("cat ~/apps.log"));
         sitting.close();
         server.stop(sitting.id);
     }
@@ -166,6 +171,31 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
     }
 
     @Test
+    void a_link_in_the_terminal_opens_the_preview() throws Exception {
+        assumeTrue(editor == Editor.RSTUDIO || editor == Editor.VSCODE);
+        assertOpens("python3 " + APPS + "plain.py 8400", 8400, "", "text=private page");
+        Path shown = Sitting.newFile();
+        sitting.startInTerminal("clear; echo http://127.0.0.1:8400/; :>" + shown);
+        sitting.await("the link is shown", () -> Files.exists(shown));
+        Page page = sitting.page;
+        Locator screen = page.locator(".xterm-screen:visible").last();
+        // The terminal finds a link some time after the pointer has arrived. VS Code also needs the Control key.
+        AtomicInteger attempts = new AtomicInteger();
+        sitting.await("the terminal has found the link", () -> {
+            screen.hover(new Locator.HoverOptions().setPosition(40 + 10 * (attempts.incrementAndGet() % 2), 8));
+            page.keyboard().down("Control");
+            return page.locator(".xterm-cursor-pointer").count() > 0;
+        });
+        try (Page preview = page.context().waitForPage(() -> {
+            page.mouse().down();
+            page.mouse().up();
+            page.keyboard().up("Control");
+        })) {
+            preview.getByText("private page").waitFor();
+        }
+    }
+
+    @Test
     void dash_appears_below_its_cell() throws Exception {
         assumeTrue(editor == Editor.JUPYTERLAB);
         sitting.submit("import glob, sys; sys.path += glob.glob('" + TOOLS + "/lib/python3.??/site-packages'); "
@@ -193,7 +223,7 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
     }
 
     private void assertOpens(String command, int port, String path, String selector) throws Exception {
-        sitting.shell(command + " </dev/null >/dev/null 2>&1 & echo started");
+        sitting.shell(command + " </dev/null >>~/apps.log 2>&1 & echo started");
         String address = addressOf(port) + path;
         sitting.await(command + " responds", () -> statusOf(address) == 200);
         try (Page preview = sitting.page.context().newPage()) {
