@@ -19,7 +19,7 @@ my $STATE = join q{|}, (
     qr{$VSCODE/(?!User/(?:settings\.json|keybindings\.json|tasks\.json|snippets/))},
     qr{\.config/code-server/config\.yaml\z},
     qr{\.jupyter/(?:lab/workspaces/|migrated\z|collaboration_sessions\.json\z)},
-    qr{\.local/share/jupyter/(?:runtime/|nbsignatures\.db|notebook_secret\z)},
+    qr{\.local/share/jupyter/(?:runtime/|nbsignatures\.db|file_id_manager\.db|notebook_secret\z)},
     qr{\.ipython/profile_[^/]*/(?:history\.sqlite|db/|startup/README\z)},
     qr{$ANYWHERE(?:\.ipynb_checkpoints/|\.virtual_documents/|__pycache__/|\.jupyter_ystore\.db|\.Rhistory\z)},
     qr{\.(?:bash_history|python_history|lesshst|viminfo)\z},

@@ -92,7 +92,9 @@ class UsersWorkTest {
 
     private static void assertJobKeepsSession(Sitting sitting) throws Exception {
         Path finish = Sitting.newFile();
-        sitting.evaluate("{writeLines('" + Language.R.waitFor(finish) + "', 'job.R'); .rs.api.runScriptJob('job.R')}");
+        sitting.evaluate("writeLines('" + Language.R.waitFor(finish) + "', 'job.R')");
+        assertThat(sitting.evaluate(".rs.api.runScriptJob('job.R', workingDir = getwd())"))
+                .doesNotContain("Error");
         Instant started = Instant.now();
         try {
             server.await(

@@ -67,7 +67,8 @@ class RStudioScriptsTest {
         Files.writeString(
                 home.resolve(".Rprofile"),
                 "invisible(reg.finalizer(globalenv(), function(e) unlink('" + SAVED + "', TRUE), TRUE)); q('no')\n");
-        assertThat(session("cat('started')")).isEmpty();
+        Files.delete(temporary.resolve("r.pid"));
+        assertKilled(startR());
 
         String saveOther = "x <- 8; dir.create('" + SAVED + "'); " + SAVE;
         assertThat(output(startR(INITIALIZE, "cat(dir.exists('" + SAVED + "'))", saveOther)))
@@ -97,7 +98,7 @@ class RStudioScriptsTest {
     void an_earlier_restart_does_not_count_against_the_safe_start() throws Exception {
         session();
         Files.writeString(home.resolve(".Rprofile"), "q('no')\n");
-        output(startR());
+        assertKilled(startR());
 
         assertThat(output(startR(INITIALIZE))).contains("This is a safe start");
         assertThat(PerSessionRserver.keepsExiting(new LocalStateFiles(temporary)))
@@ -110,7 +111,7 @@ class RStudioScriptsTest {
         try {
             Files.writeString(temporary.resolve("server.pid"), Long.toString(server.pid()));
             export("R_PROFILE=" + Files.writeString(home.resolve("site.R"), "q('no')\n"));
-            for (int attempt = 0; attempt < 3; attempt++) output(startR());
+            for (int attempt = 0; attempt < 3; attempt++) assertKilled(startR());
             assertThat(server.isAlive()).isTrue();
 
             assertThat(startR().waitFor()).isOne();
@@ -339,6 +340,10 @@ class RStudioScriptsTest {
                 .directory(home.toFile())
                 .redirectErrorStream(true)
                 .start();
+    }
+
+    private static void assertKilled(Process r) throws InterruptedException {
+        assertThat(r.waitFor()).isEqualTo(128 + 9);
     }
 
     private static String output(Process process) throws Exception {
