@@ -161,7 +161,8 @@ public final class CoreKeys {
             .byDefault(false)
             .changedIn(Defaults.V0_18, true)
             .scope(SettingScope.LOCAL)
-            .help("Whether Jupyter and VS Code load all of [their own settings files](apps.md#settings-of-editors).");
+            .help(
+                    "Whether editors use [their own settings files and the machine's variables](apps.md#settings-of-editors).");
     static final Setting<UidRange> SESSIONS_EXTRA_UIDS = SESSIONS.declare(
                     "extra-uids", parsedBy(SettingsReader::uidRange))
             .scope(SettingScope.LOCAL)
