@@ -3,11 +3,13 @@
 import glob
 import importlib
 import os
+import re
 from typing import Any
 
 MEBIBYTE = 1024 * 1024
-# The server holds a file's bytes, its text, and the response in several stages.
-COPIES_OF_OPEN_FILE = 5
+# The server holds a file's bytes, and the response in several stages. One of these copies is a margin.
+COPIES_BESIDES_TEXT = 5
+UNESCAPED_BYTES = b"\t\n\r" + bytes(range(32, 128))
 # Users must be able to open an ordinary notebook even if the memory is nearly full.
 ALWAYS_ALLOWED_SHARE = 0.05
 
@@ -26,6 +28,24 @@ def memory_of_tree(pid: str) -> int:
     return total
 
 
+def memory_to_open(path: str, size: int, is_text: bool, enough: float) -> int:
+    """Python stores all characters at the width of the widest (PEP 393), and JSON escapes all that are not ASCII.
+
+    A file is not read if its size alone needs more than `enough`.
+    """
+    needed, width = size * COPIES_BESIDES_TEXT, 1
+    if is_text and needed < enough:
+        with open(path, "rb") as file:
+            for chunk in iter(lambda: file.read(MEBIBYTE), b""):
+                escaped = chunk.translate(None, UNESCAPED_BYTES)
+                needed += len(escaped) * 2 * COPIES_BESIDES_TEXT
+                if re.search(rb"[\xf0-\xf4]", escaped) or b"\\ud8" in chunk:
+                    width = 4
+                elif re.search(rb"[\xc4-\xef]", escaped) or b"\\u" in chunk:
+                    width = max(width, 2)
+    return needed + size * width
+
+
 def refuse_large_files(package: str, limit_bytes: int) -> None:
     """Guards the methods that read a whole file. Downloads are streamed, so they do not use these methods."""
     from tornado.web import HTTPError
@@ -34,7 +54,10 @@ def refuse_large_files(package: str, limit_bytes: int) -> None:
         def read_if_it_fits(manager: Any, os_path: str, *arguments: Any, **options: Any) -> Any:
             size = os.path.getsize(os_path) if os.path.isfile(os_path) else 0
             # The format "byte" is used only to compute a hash, for example after a save.
-            needed = size if "byte" in arguments else size * COPIES_OF_OPEN_FILE
+            if not size or "byte" in arguments:
+                needed = size
+            else:
+                needed = memory_to_open(os_path, size, "base64" not in arguments, limit_bytes)
             if needed > limit_bytes * ALWAYS_ALLOWED_SHARE and needed + memory_of_tree("self") > limit_bytes:
                 raise HTTPError(
                     400,

@@ -63,15 +63,19 @@ class SettingsContractTest {
         try (Sitting sitting = open(editor)) {
             sitting.shell("mkdir -p ~/.jupyter; echo '" + own + "' >~/.jupyter/" + name + ".py");
             sitting.shell("echo rainfall >~/.gitignore; yes 2026-01-01,Zurich,12.5 | head -c 300000000 >~/big.csv");
+            // One emoji makes every character take four bytes, and JSON triples the size of Cyrillic text.
+            sitting.shell("{ head -c 125000000 ~/big.csv; printf '\\360\\237\\230\\200'; } >~/emoji.csv");
+            sitting.shell("yes $(printf '\\320\\226%.0s' $(seq 40)) | head -n 1200000 >~/cyrillic.csv");
             server.stop(sitting.id);
         }
         try (Sitting sitting = open(editor)) {
             String api = "/s/" + sitting.id + "/api/";
             assertThat(fetch(sitting, api + "contents/.gitignore")).contains("rainfall");
             assertThat(fetch(sitting, api + "kernelspecs")).contains("\"default\": \"ir\"");
-            assertThat(fetch(sitting, api + "contents/big.csv?type=file&format=text&content=1&hash=1"))
-                    .contains("too large to open", "limit of 1024 MiB");
-            assertThat(sitting.shell("rm ~/big.csv; echo $FROM_COURSE $FROM_USER"))
+            for (String file : List.of("big", "emoji", "cyrillic"))
+                assertThat(fetch(sitting, api + "contents/" + file + ".csv?type=file&format=text&content=1&hash=1"))
+                        .contains("too large to open", "limit of 1024 MiB");
+            assertThat(sitting.shell("rm ~/*.csv; echo $FROM_COURSE $FROM_USER"))
                     .isEqualTo("yes yes");
             server.stop(sitting.id);
         }
