@@ -57,6 +57,7 @@ print_machine_variables() {
     # shellcheck disable=SC2016  # That shell expands these variables.
     timeout 10 "$(command -v bash || echo sh)" -c '{
         while IFS== read -r name value; do
+            value=${value%"$(printf \\r)"}
             value=${value#[\"\'\'']}
             command export "${name#export }=${value%[\"\'\'']}"
         done </etc/environment

@@ -2,6 +2,7 @@ package org.carrel.e2e.editors;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.WaitUntilState;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -143,6 +144,11 @@ public enum Editor {
         @Override
         Page startConsole(Page page) {
             submit(page, ".rs.api.restartSession()");
+            page.locator("#rstudio_console_output")
+                    .getByText("Restarting R session")
+                    .waitFor();
+            // Over plain HTTP, the requests that wait for R use up the browser's six connections.
+            page.reload(new Page.ReloadOptions().setWaitUntil(WaitUntilState.COMMIT));
             return page;
         }
 
