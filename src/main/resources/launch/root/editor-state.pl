@@ -22,7 +22,7 @@ my $STATE = join q{|}, (
     qr{\.local/share/jupyter/(?:runtime/|nbsignatures\.db|file_id_manager\.db|notebook_secret\z)},
     qr{\.ipython/profile_[^/]*/(?:history\.sqlite|db/|startup/README\z)},
     qr{$ANYWHERE(?:\.ipynb_checkpoints/|\.virtual_documents/|__pycache__/|\.jupyter_ystore\.db|\.Rhistory\z)},
-    qr{\.(?:bash_history|python_history|lesshst|viminfo)\z},
+    qr{\.(?:bash_history|sh_history|python_history|lesshst|viminfo)\z},
 );
 my $WORKSPACE = qr{(?:suspended-session(?:-data)?|ctx/[^/]+)/environment|replaced-workspaces/[^/]+};
 my %EXTENSIONS = (r_source => '.R', r_markdown => '.Rmd', quarto_markdown => '.qmd', python => '.py', sql => '.sql');

@@ -213,7 +213,7 @@ record EditorPreviewsTest(Editor editor, Origin origin) {
         assumeTrue(editor == Editor.JUPYTERLAB);
         sitting.submit("import ipywidgets; ipywidgets.Button(description='from ' + 'widgets')");
         sitting.awaitText("from widgets");
-        sitting.awaitText("/ 2.00 GB");
+        sitting.awaitText("/ 2048.00 MB");
     }
 
     @Test
