@@ -56,13 +56,15 @@ add_git_defaults() {
 print_machine_variables() {
     # shellcheck disable=SC2016  # That shell expands these variables.
     timeout 10 "$(command -v bash || echo sh)" -c '{
+        quotes=$1 carriage_return=$2
+        set --
         while IFS== read -r name value; do
-            value=${value%"$(printf \\r)"}
-            value=${value#[\"\'\'']}
-            command export "${name#export }=${value%[\"\'\'']}"
+            value=${value%"$carriage_return"}
+            value=${value#["$quotes"]}
+            command export "${name#export }=${value%["$quotes"]}"
         done </etc/environment
         [ ! -r /etc/profile ] || . /etc/profile
-    } >/dev/null; exec /bin/sh -c "export -p"'
+    } >/dev/null; exec /bin/sh -c "export -p"' sh "\"'" "$(printf '\r')"
 }
 
 # Consoles and kernels get the variables of a login, as terminals do. Those of Carrel and of the app win.

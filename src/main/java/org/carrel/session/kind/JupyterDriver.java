@@ -75,7 +75,10 @@ public final class JupyterDriver implements KindDriver {
 
     /// The extensions are those of the workbench, which use no relative `import()` (ADR 101).
     private static final String[] SHARED_SCRIPTS = {
-        "/static/lab/", "/static/notebook/", "/static/tree/", "/static/components/",
+        "/static/lab/",
+        "/static/notebook/",
+        "/static/tree/",
+        "/static/components/",
         "/lab/extensions/@jupyter-notebook/lab-extension/",
         "/lab/extensions/@jupyter-server/resource-usage/",
         "/lab/extensions/@jupyter-widgets/jupyterlab-manager/",

@@ -81,7 +81,8 @@ class RemoteSamplesTest {
         for (int i = 0; i < 100; i++)
             known = transfer(Map.of(ID, sample(i, new IdleVerdict.Stop(Message.plain("x")))), known);
         assertThat(known.get(ID).cpuHistory()).hasSize(60).endsWith(98.0, 99.0);
-        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null, null, null, null);
+        SampleJson odd =
+                new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null, null, null, null);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of(ID.value(), odd), Map.of(), Set.of(ID)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of("../etc", odd), Map.of(), Set.of(ID)))
