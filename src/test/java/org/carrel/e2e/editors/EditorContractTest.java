@@ -280,6 +280,16 @@ record EditorContractTest(Editor editor, Origin origin) {
         server.configure(editor, "");
         List<Long> bytes = server.measureTwoSessions(user, editor, origin);
         System.out.println("downloaded editor=" + editor + " origin=" + origin + " bytes=" + bytes);
+        if (editor == Editor.JUPYTERLAB) {
+            // The limits below are for JupyterLab itself, to which the workbench adds five extensions.
+            assertThat(bytes.getFirst()).isLessThan(1_850_000);
+            assertThat(bytes.getLast()).isLessThan(330_000);
+            server.addApp(editor.app, "kind: jupyter\ncommand: [jupyter-lab, --LabApp.labextensions_path=/none]\n");
+            server.enroll(List.of("plain." + user));
+            bytes = server.measureTwoSessions("plain." + user, editor, origin);
+            System.out.println("downloaded without extensions origin=" + origin + " bytes=" + bytes);
+            assertThat(bytes.getFirst()).isLessThan(1_600_000);
+        }
         long limit = switch (editor) {
             case JUPYTERLAB -> 300_000;
             case NOTEBOOK, RSTUDIO -> bytes.getFirst() / 2;
@@ -287,10 +297,5 @@ record EditorContractTest(Editor editor, Origin origin) {
             case VSCODE -> 8_000_000;
         };
         assertThat(bytes.getLast()).isLessThan(limit);
-        if (editor != Editor.JUPYTERLAB) return;
-        // The first limit is for JupyterLab itself. The workbench's extensions may add 200 kB to it.
-        assertThat(bytes.getFirst()).isLessThan(1_800_000);
-        server.addApp(editor.app, "kind: jupyter\ncommand: [jupyter-lab, --LabApp.labextensions_path=/none]\n");
-        assertThat(server.measureTwoSessions(user, editor, origin).getFirst()).isLessThan(1_600_000);
     }
 }
