@@ -284,7 +284,9 @@ record EditorContractTest(Editor editor, Origin origin) {
             // The limits below are for JupyterLab itself, to which the workbench adds five extensions.
             assertThat(bytes.getFirst()).isLessThan(1_850_000);
             assertThat(bytes.getLast()).isLessThan(330_000);
-            server.addApp(editor.app, "kind: jupyter\ncommand: [jupyter-lab, --LabApp.labextensions_path=/none]\n");
+            // With its own directory of extensions, Jupyter would look for language servers, and send 41 kB about them.
+            String options = "--LabApp.labextensions_path=/none, --LanguageServerManager.autodetect=False";
+            server.addApp(editor.app, "kind: jupyter\ncommand: [jupyter-lab, " + options + "]\n");
             server.enroll(List.of("plain." + user));
             bytes = server.measureTwoSessions("plain." + user, editor, origin);
             System.out.println("downloaded without extensions origin=" + origin + " bytes=" + bytes);
