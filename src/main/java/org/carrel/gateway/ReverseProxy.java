@@ -98,9 +98,11 @@ final class ReverseProxy implements PendingAdmission.Caller {
     /// adds a query when it has rejected Carrel's credential, and a new sign-in does not fix that.
     private static boolean isSignInLink(RoutingDecision.Proxy target, RawRequest request, ProxyRules rules) {
         if (target.isShared() || !request.isMethod("GET")) return false;
-        return request.query().isEmpty()
-                ? rules.isSignIn(target.destination().stripPrefix(request.path()))
-                : request.query().equals(SIGNED_IN_QUERY);
+        if (!request.query().isEmpty()) return request.query().equals(SIGNED_IN_QUERY);
+        // Every request comes here, so the cheapest tests are first.
+        return rules.signOut().isPresent()
+                && request.path().endsWith("sign-in")
+                && rules.isSignIn(target.destination().stripPrefix(request.path()));
     }
 
     private static boolean isSignOut(RoutingDecision.Proxy target, RawRequest request, String path) {
