@@ -74,10 +74,14 @@ public final class Dockerd implements AutoCloseable {
     /// @param remap the user and group whose subordinate IDs the containers use; the IDs are visible only in the
     ///     engine's mount namespace
     private static Dockerd start(Path root, String remap) throws Exception {
-        Path ids = Files.writeString(root.resolve("ids"), "nobody:200000:65536\nnogroup:200000:65536\n");
         List<String> command = new ArrayList<>(List.of("/usr/bin/unshare", "--net"));
         if (!remap.isEmpty()) {
-            String script = "for f in /etc/subuid /etc/subgid; do touch $f; mount --bind " + ids + " $f || exit; done";
+            // Another test's useradd replaces both files, which would remove a bind mount.
+            Path upper = Files.createDirectories(root.resolve("etc"));
+            for (String name : List.of("subuid", "subgid"))
+                Files.writeString(upper.resolve(name), "nobody:200000:65536\nnogroup:200000:65536\n");
+            String script = "mount -t overlay overlay -o lowerdir=/etc,upperdir=%s,workdir=%s /etc || exit"
+                    .formatted(upper, Files.createDirectories(root.resolve("etc-work")));
             command.addAll(List.of("--mount", "/bin/sh", "-c", script + "; exec \"$@\"", "sh"));
         }
         command.addAll(List.of(
