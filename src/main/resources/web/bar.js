@@ -27,6 +27,7 @@
   let wasCut = false;
   let hasTyped = false; // The editor may have text that exists only in this page.
   let isRechecking = false;
+  let isRefused = false; // A request has just failed, which an event on the open stream does not disprove.
   let error = ""; // by which the app ended this page, in its own words
   let cut; // a timer
   let asking = false;
@@ -137,7 +138,9 @@
       const news = await present();
       if (!news) disconnected();
       else if (state === before) found(news);
-      if (lost === "reconnecting") await new Promise((settle) => setTimeout(settle, AGAIN_MS));
+      isRefused = lost === "reconnecting";
+      if (isRefused) await new Promise((settle) => setTimeout(settle, AGAIN_MS));
+      isRefused = false;
     } while (lost === "reconnecting" && !hasEnded());
     isRechecking = false;
   }
@@ -260,7 +263,7 @@
     if (!lost && JSON.stringify({ ...news, memory: undefined }) === JSON.stringify({ ...state, memory: undefined })) return;
     if (news.silentSince && !state.silentSince) looking = false;
     const wasLost = !!lost;
-    lost = "";
+    if (!isRefused || lost !== "reconnecting" || news.state !== "ready") lost = "";
     state = news;
     dialog?.update(state);
     if (wasLost && hasTyped && !outage()) tell(t("save-now"));

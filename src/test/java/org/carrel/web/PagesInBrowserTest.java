@@ -816,6 +816,11 @@ class PagesInBrowserTest {
         page.keyboard().press("x");
         assertThat(page.locator(".line")).hasText("Changes are not being saved · Reconnecting…");
 
+        // An event on the open stream does not show that the editor's new requests succeed.
+        publishState(portal, portal.toolbarState.replace("Old Faithful", "Renamed"));
+        assertThat(page.locator("carrel-bar .bar")).containsText("Renamed");
+        assertThat(page.locator(".line")).hasText("Changes are not being saved · Reconnecting…");
+
         page.unrouteAll();
         page.getByText("Connected again. Save your work").waitFor();
     }
