@@ -1,7 +1,5 @@
 package org.carrel.e2e.editors;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,8 +8,6 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,14 +26,10 @@ import org.carrel.base.http.client.ServerAddress;
 import org.carrel.e2e.NamespacePortForwarder;
 import org.carrel.e2e.PortalSignInSteps;
 import org.carrel.e2e.RunningCarrel;
-import org.carrel.server.host.SystemPackages;
-import org.carrel.server.workbench.InstallHost;
-import org.carrel.server.workbench.Workbench;
-import org.carrel.server.workbench.WorkbenchInstaller;
 import org.carrel.session.kind.JupyterDriver;
 import org.carrel.support.Await;
+import org.carrel.support.CachedWorkbench;
 import org.carrel.support.Chromium;
-import org.carrel.support.FakeApt;
 import org.carrel.support.ProgramJar;
 import org.carrel.support.TinyPackages;
 
@@ -98,24 +90,10 @@ final class ClassServer implements AutoCloseable {
         // The machine has no network, and the scenario has installed the packages that setup asks for.
         machine.run("chmod 755 /usr/local/bin/carrel; rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/*");
         machine.run("rm -rf %1$s; mkdir %1$s; ln -s '%2$s' %1$s/current"
-                .formatted(JupyterDriver.WORKBENCH, cachedWorkbench()));
+                .formatted(JupyterDriver.WORKBENCH, CachedWorkbench.install()));
         for (String parameter : List.of("vscode", "rstudio"))
             if (System.getProperty("carrel." + parameter) instanceof String program)
                 machine.run("ln -sf '" + program + "' /usr/local/bin/");
-    }
-
-    /// Runs setup's installer outside the machine, which has no network. Later runs reuse the result.
-    private static Path cachedWorkbench() throws Exception {
-        Path root = Files.createDirectories(Path.of(System.getProperty("carrel.workbench")));
-        Workbench workbench = Workbench.ofMachine(root);
-        var packages = new SystemPackages(new FakeApt(true), System.out::println);
-        // Another scenario may be installing at the same time.
-        try (FileChannel lock = FileChannel.open(root.resolve("lock"), CREATE, WRITE);
-                FileLock _ = lock.lock()) {
-            new WorkbenchInstaller(new InstallHost(root, System.getenv(), packages, System.out::println), workbench)
-                    .installOrUpdate();
-        }
-        return workbench.directory().resolve("current").toRealPath();
     }
 
     private Path appFile(String app) {
