@@ -58,6 +58,13 @@ run_scenario() { # $1: name
 
 size() { if [ -z "$small" ]; then echo "$1"; else echo "$2"; fi; } # $1: the full size, $2: the smallest
 
+# Succeeds unless the parameter `only` lists other parts of the scenario.
+wants_part() { # $1: name
+    case $parameters in *' -Dcarrel.only='*) ;; *) return 0 ;; esac
+    parts=${parameters##* -Dcarrel.only=}
+    case ,${parts%% *}, in *,"$1",*) ;; *) return 1 ;; esac
+}
+
 # Runs test classes one after the other.
 junit() { # $1: classes, separated by commas; then KEY=VALUE for the system properties `carrel.KEY`
     classes=$1

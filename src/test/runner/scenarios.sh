@@ -13,7 +13,7 @@ package tutorial tutorial-hardened setup from-jupyterhub
 rstudio rstudio-class rstudio-drain
 pins pin-chain'
 # These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
-ALONE='arm64 class-start cluster-burst engine-overhead rserve-queue warm-sessions'
+ALONE='arm64 class-start cluster-burst engine-overhead growth rserve-queue warm-sessions'
 # Other names of scenarios, as NAME:SCENARIO.
 MERGED='booted-memory:booted-service homework:ordinary-week nbgitpuller:jupyterlab rolling-upgrade:upgrades'
 
@@ -171,8 +171,18 @@ scenario_rserve_queue() { junit FrontWaitsTest "front.waits=$(size 600 60)"; }
 # Check the usage ledger against 12 simulated months and a real run of ten minutes.
 scenario_ledger() { junit LedgerMonthTest,LedgerRunTest "months=$(size 12 1)" "seconds=$(size 600 40)"; }
 
-# Measure what a node costs when its work grows tenfold. growth=pages,cluster selects rows.
-scenario_growth() { junit GrowthTest "growth=$(size all pages)"; }
+# Measure how costs grow with size. only=homes,sign-ins,stops,traffic,commands,visits,workloads selects parts.
+scenario_growth() {
+    need_root
+    ! wants_part homes || junit UnchangedHomeGrowthTest "files=$(size 100000 5000)"
+    ! wants_part sign-ins || junit ClassSignInTest "students=$(size 300 40)"
+    ! wants_part stops || junit SessionCostTest "crowd=$(size 2000 200)" "stops=$(size 8 4)" "idle-seconds=$(size 10 1)"
+    ! wants_part traffic ||
+        junit NodeTrafficTest "users=$(size 5000 500)" "homes=$(size 1000 100)" "seconds=$(size 60 30)"
+    ! wants_part commands || junit CommandCostTest "runs=$(size 5 1)"
+    ! wants_part visits || junit LaterVisitTest "workbench=$CACHE/workbench"
+    ! wants_part workloads || junit GrowthTest "growth=$(size all pages)"
+}
 
 # Measure 30 forked Shiny sessions beside ordinary ones.
 scenario_forks() { junit ForkTest#a_forked_session_is_ready_sooner_and_smaller "sessions=$(size 30 3)"; }
