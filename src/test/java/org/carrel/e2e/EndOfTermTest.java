@@ -46,6 +46,9 @@ class EndOfTermTest {
             addUserWithFiles(n2, "dora", "stats");
             addUserWithFiles(n1, "emil", "stats", "lab");
             addUserWithFiles(n2, "finn", "old");
+            // Only a change after the first copy makes a snapshot.
+            RunningCarrel.await("a replica", () -> Files.exists(homes(n2).resolve(".replica.cleo/files")));
+            Files.delete(Files.createFile(homes(n1).resolve("cleo/change")));
             RunningCarrel.await(
                     "snapshots",
                     () -> Files.exists(homes(n2).resolve(".replica.cleo/snapshots"))

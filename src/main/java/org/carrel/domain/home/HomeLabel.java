@@ -5,6 +5,7 @@ import static org.carrel.domain.Require.require;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
@@ -19,20 +20,34 @@ import org.carrel.domain.user.AccountId;
 public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, Optional<Transfer> transfer) {
     public static final HomeLabel NONE = new HomeLabel(Optional.empty(), Optional.empty(), Optional.empty());
     public static final int MAX_CHARACTERS = 4000;
+    public static final int FINGERPRINT_CHARACTERS = 32;
     private static final int MAX_MISSING_CHARACTERS = 500;
 
     /// The transfer of a home directory to its replica. Both times use the clock of the replica's node.
     /// @param at when the transfer started
     /// @param verified when the contents of all files were last compared with the home directory
     /// @param missing the files that could not be read; usually empty
-    public record Transfer(NodeName from, Instant at, Instant verified, String missing) {
+    /// @param fingerprint the home's fingerprint just before the transfer, or an empty string if it is unknown. An
+    ///     invalid value counts as unknown
+    public record Transfer(NodeName from, Instant at, Instant verified, String missing, String fingerprint) {
         public Transfer {
             missing = missing.substring(0, Math.min(missing.length(), MAX_MISSING_CHARACTERS))
                     .replaceAll("\\s+", " ");
+            if (fingerprint.length() != FINGERPRINT_CHARACTERS
+                    || !fingerprint.chars().allMatch(HexFormat::isHexDigit)) fingerprint = "";
+        }
+
+        public Transfer(NodeName from, Instant at, Instant verified, String missing) {
+            this(from, at, verified, missing, "");
+        }
+
+        /// Returns whether this transfer copied all files of a home that had the given fingerprint.
+        public boolean hasCopied(String homeFingerprint) {
+            return missing.isEmpty() && !fingerprint.isEmpty() && fingerprint.equals(homeFingerprint);
         }
 
         public Transfer withMissing(String files) {
-            return new Transfer(from, at, verified, files);
+            return new Transfer(from, at, verified, files, fingerprint);
         }
     }
 
@@ -83,7 +98,8 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
         return account.map(id -> "account " + id.value() + "\n").orElse("")
                 + lineage.map(history -> "lineage " + history.text() + "\n").orElse("")
                 + transfer.map(last -> "from " + last.from() + "\nat " + last.at() + "\nverified " + last.verified()
-                                + "\nmissing " + last.missing() + "\n")
+                                + "\nmissing " + last.missing() + "\n"
+                                + (last.fingerprint().isEmpty() ? "" : "fingerprint " + last.fingerprint() + "\n"))
                         .orElse("");
     }
 
@@ -104,7 +120,8 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
                                 new NodeName(from),
                                 time(fields.getOrDefault("at", "")),
                                 time(fields.getOrDefault("verified", "")),
-                                fields.getOrDefault("missing", ""))));
+                                fields.getOrDefault("missing", ""),
+                                fields.getOrDefault("fingerprint", ""))));
     }
 
     private static Instant time(String text) {

@@ -3,6 +3,7 @@ package org.carrel.launch.process;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -121,6 +122,12 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     @Override
     public void restore(Owner user) throws IOException {
         starter.run(new Request.RestoreReplica(user));
+    }
+
+    @Override
+    public String fingerprint(Owner user, Duration minAge) throws IOException {
+        return starter.ask(new Request.FingerprintHome(user, minAge), Response.Fingerprint.class)
+                .text();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.carrel.launch.protocol;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +142,9 @@ public final class StarterMessages {
         record RestoreReplica(Owner user) implements Request {}
 
         record FlushHome(Owner user) implements Request {}
+
+        /// The response is `Fingerprint`.
+        record FingerprintHome(Owner user, Duration minAge) implements Request {}
 
         record PruneReplica(Owner user, boolean isObsolete, Instant now) implements Request {}
 
@@ -301,6 +305,8 @@ public final class StarterMessages {
         record Slurm(SlurmRunner.Output output) implements Response {}
 
         record Changed(boolean isChanged) implements Response {}
+
+        record Fingerprint(String text) implements Response {}
 
         /// @param name the name of the folder that was created in a home, if any
         record Folder(Optional<String> name) implements Response {}

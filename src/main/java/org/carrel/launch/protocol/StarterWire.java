@@ -120,7 +120,8 @@ public final class StarterWire {
         CHANGE_CGROUP,
         FLUSH_HOME,
         REUSED_NAME,
-        MEASURE_DELETED_FILES
+        MEASURE_DELETED_FILES,
+        FINGERPRINT_HOME
     }
 
     private enum ResponseType {
@@ -150,7 +151,8 @@ public final class StarterWire {
         MEASURED_FOLDER,
         BYTES_BY_UID,
         FOUND_CAP,
-        CHANGED_CGROUP
+        CHANGED_CGROUP,
+        FINGERPRINT
     }
 
     // ---- Messages
@@ -262,6 +264,10 @@ public final class StarterWire {
                     out.writeLong(bytesPerSecond);
                 }
                 case Request.FlushHome(var user) -> write(writeEnum(out, RequestType.FLUSH_HOME), user.value());
+                case Request.FingerprintHome(var user, var minAge) -> {
+                    write(writeEnum(out, RequestType.FINGERPRINT_HOME), user.value());
+                    out.writeLong(minAge.toMillis());
+                }
                 case Request.RestoreReplica(var user) ->
                     write(writeEnum(out, RequestType.RESTORE_REPLICA), user.value());
                 case Request.PruneReplica(var user, var isObsolete, var now) -> {
@@ -377,6 +383,7 @@ public final class StarterWire {
             case RECEIVE_BESIDE ->
                 new Request.ReceiveBeside(Owner.parse(text(in)), text(in), readBoolean(in), in.getLong());
             case FLUSH_HOME -> new Request.FlushHome(Owner.parse(text(in)));
+            case FINGERPRINT_HOME -> new Request.FingerprintHome(Owner.parse(text(in)), Duration.ofMillis(in.getLong()));
             case RESTORE_REPLICA -> new Request.RestoreReplica(Owner.parse(text(in)));
             case PRUNE_REPLICA ->
                 new Request.PruneReplica(Owner.parse(text(in)), readBoolean(in), Instant.ofEpochMilli(in.getLong()));
@@ -471,6 +478,7 @@ public final class StarterWire {
                 case Response.Changed(var isChanged) ->
                     writeEnum(out, ResponseType.CHANGED).writeBoolean(isChanged);
                 case Response.Folder(var name) -> write(writeEnum(out, ResponseType.FOLDER), name.orElse(""));
+                case Response.Fingerprint(var text) -> write(writeEnum(out, ResponseType.FINGERPRINT), text);
                 case Response.Slurm(var output) -> {
                     writeEnum(out, ResponseType.SLURM).writeInt(output.status());
                     write(out, output.text());
@@ -514,6 +522,7 @@ public final class StarterWire {
             case FOUND_COPIES -> new Response.FoundCopies(list(in, StarterWire::copy));
             case CHANGED -> new Response.Changed(readBoolean(in));
             case FOLDER -> new Response.Folder(optionalText(in));
+            case FINGERPRINT -> new Response.Fingerprint(text(in));
             case SLURM -> new Response.Slurm(new SlurmRunner.Output(in.getInt(), text(in), text(in)));
             case REFUSED -> new Response.Refused(message(in));
             case FAILED -> new Response.Failed(text(in));

@@ -121,9 +121,14 @@ final class FolderFiles {
     /// Starts a program with the rights of a member who owns the folder's copies.
     static UserProgram startAsMember(
             Path folder, FileOwner owner, List<String> program, Map<String, String> environment) throws IOException {
-        List<String> command = new ArrayList<>(Spawn.dropTo(owner.uid(), owner.gid(), "--groups=" + gidOf(folder)));
+        List<String> command = new ArrayList<>(asMember(folder, owner));
         command.addAll(program);
         return UserProgram.start(OptionalInt.empty(), command, environment);
+    }
+
+    /// Returns the start of a command that drops root's rights for those of such a member.
+    static List<String> asMember(Path folder, FileOwner owner) throws IOException {
+        return Spawn.dropTo(owner.uid(), owner.gid(), "--groups=" + gidOf(folder));
     }
 
     static int gidOf(Path folder) throws IOException {

@@ -528,6 +528,12 @@ public final class LocalUserFiles implements UserFiles {
     }
 
     @Override
+    public String fingerprint(Owner user, Duration minAge) throws IOException, InterruptedException {
+        requireResponsive(user);
+        return replicas.fingerprint(user, minAge);
+    }
+
+    @Override
     public void flush(Owner user) throws IOException {
         requireResponsive(user);
         replicas.flush(user);

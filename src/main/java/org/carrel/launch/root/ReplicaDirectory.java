@@ -227,7 +227,11 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     }
 
     UserProgram start(List<String> command, Map<String, String> environment) throws IOException {
-        return UserProgram.start(
-                separateUids ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(), command, environment);
+        return UserProgram.start(uid(), command, environment);
+    }
+
+    /// Returns the uid for programs that access the user's files, or empty for the uid of this process.
+    OptionalInt uid() throws IOException {
+        return separateUids ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty();
     }
 }

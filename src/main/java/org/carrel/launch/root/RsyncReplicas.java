@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
@@ -125,6 +126,19 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
     @Override
     public void flush(Owner user) throws IOException {
         Durable.flushTrees(List.of(existingHome(user)));
+    }
+
+    @Override
+    public String fingerprint(Owner user, Duration minAge) throws IOException, InterruptedException {
+        Path home = existingHome(user);
+        boolean isFolder = homes.hasMembers(user);
+        List<String> prefix = isFolder ? FolderFiles.asMember(home, owners.of(user)) : List.of();
+        OptionalInt uid = isFolder ? OptionalInt.empty() : homes.replica(user).uid();
+        return HomeFingerprint.of(
+                home,
+                minAge,
+                command -> UserProgram.describe(
+                        uid, Stream.concat(prefix.stream(), command.stream()).toList()));
     }
 
     private Path existingHome(Owner user) throws IOException {

@@ -257,6 +257,8 @@ public final class Starter implements AutoCloseable {
             case Request.RunWorker(var job) ->
                 stream(client, watchdog, (from, to) -> new Response.Changed(userFiles.runWorker(job, from, to)));
             case Request.FlushHome(var user) -> done(() -> userFiles.flush(user));
+            case Request.FingerprintHome(var user, var minAge) ->
+                new Response.Fingerprint(userFiles.fingerprint(user, minAge));
             case Request.RestoreReplica(var user) -> done(() -> userFiles.restore(user));
             case Request.PruneReplica(var user, var isObsolete, var now) ->
                 done(() -> userFiles.prune(user, isObsolete, now));

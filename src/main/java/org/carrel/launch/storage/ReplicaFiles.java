@@ -3,6 +3,7 @@ package org.carrel.launch.storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.home.HomeLabel;
@@ -24,6 +25,11 @@ public interface ReplicaFiles {
     ///     becomes its owner.
     /// @throws IOException if `copy` does not exist
     void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to) throws IOException, InterruptedException;
+
+    /// Walks through the user's home directory once, and returns a text that differs after any change to it.
+    /// @param minAge how long ago the last change must have been; longer than the step of the disk's timestamps
+    /// @return an empty string if a later change might go unnoticed
+    String fingerprint(Owner user, Duration minAge) throws IOException, InterruptedException;
 
     /// Writes the user's home directory to disk, so that its current content survives a power cut.
     void flush(Owner user) throws IOException;

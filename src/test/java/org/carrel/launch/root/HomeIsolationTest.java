@@ -10,6 +10,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,6 +176,13 @@ class HomeIsolationTest {
         assertThat(succeeds(uidOf(bens), "echo more >> " + bens + "/exam")).isTrue();
         assertThat(bens.resolve("exam")).hasContent("answers\nmore");
         assertThat(readableBy(uid)).isEmpty();
+    }
+
+    @Test
+    void the_check_for_changes_has_only_the_rights_of_the_user() throws Exception {
+        assertThat(launcher.replicas().fingerprint(ADA, Duration.ZERO)).isNotEmpty();
+        assertThat(succeeds(uid, "mkdir -m 0 " + home + "/closed")).isTrue();
+        assertThat(launcher.replicas().fingerprint(ADA, Duration.ZERO)).isEmpty();
     }
 
     @Test

@@ -154,6 +154,7 @@ class RolesTest {
                         HomeCalls.ARRIVED,
                         ReplicaCalls.REPLICAS,
                         ReplicaCalls.RECEIVE,
+                        ReplicaCalls.CONFIRM,
                         ReplicaCalls.WRITE,
                         ReplicaCalls.READ,
                         // An agent may recover only its own home directories.

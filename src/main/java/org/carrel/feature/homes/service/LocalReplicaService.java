@@ -168,6 +168,19 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         }
     }
 
+    @Override
+    public boolean confirm(HomeState home, NodeId from) throws IOException {
+        Owner user = home.user();
+        Optional<NodeName> sender = name(from);
+        if (sender.isEmpty() || !maySend(sender.get(), new Offer(user, home.label(), false))) return false;
+        if (restoring.contains(user) || !stored.tryLock(user)) return false;
+        try {
+            return stored.confirm(home, sender.get());
+        } finally {
+            stored.unlock(user);
+        }
+    }
+
     private boolean maySend(NodeName sender, Offer offer) {
         Owner user = offer.user();
         if (!registry.owners().owns(user, offer.label())) return false;
@@ -222,7 +235,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         Instant started = time.instant();
         HomeLabel label = offer.label()
                 .with(registry.owners().requireOwner(user, offer.label()))
-                .with(new Transfer(sender, started, verifiedAt(user, started), ""));
+                .with(new Transfer(sender, started, verifiedAt(user, started), "", offer.fingerprint()));
         files.receive(user, label, bytesPerSecond, in, out);
         unverified.remove(user);
         StoredCopy replica = stored.refresh(user);

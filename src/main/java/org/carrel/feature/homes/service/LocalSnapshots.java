@@ -163,6 +163,9 @@ public final class LocalSnapshots implements AlertSource, SnapshotStatus, AutoCl
         if (home.content() != StoredCopy.Content.FILES
                 || !registry.isHere(user)
                 || !registry.owners().owns(user, home.label())) return;
+        String fingerprint = ReplicaSender.fingerprint(parts.files(), user);
+        if (stored.confirm(new ReplicaService.HomeState(user, HomeLabel.NONE, fingerprint, false), registry.me()))
+            return;
         stored.prune(user);
         Optional<String> problem = parts.reserve().problem(0);
         if (problem.isEmpty()) problem = stored.prepareToReceive(user, home.label());
@@ -177,7 +180,7 @@ public final class LocalSnapshots implements AlertSource, SnapshotStatus, AutoCl
                 home,
                 HomeLabel.NONE
                         .with(registry.owners().requireOwner(user, home.label()))
-                        .with(new HomeLabel.Transfer(registry.me(), now, verified, "")));
+                        .with(new HomeLabel.Transfer(registry.me(), now, verified, "", fingerprint)));
         stored.refresh(user)
                 .label()
                 .transfer()

@@ -33,6 +33,7 @@ record PendingSnapshots(Path directory) {
     }
 
     void add(Owner user) {
+        if (Files.exists(directory.resolve(user.value()))) return;
         try {
             Files.write(Files.createDirectories(directory).resolve(user.value()), new byte[0]);
         } catch (IOException failed) {

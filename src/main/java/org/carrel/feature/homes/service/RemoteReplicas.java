@@ -36,6 +36,12 @@ public record RemoteReplicas(RemoteNode node) implements ReplicaService {
     }
 
     @Override
+    public boolean confirm(HomeState home, NodeId from) throws IOException, InterruptedException {
+        return node.call(ReplicaCalls.CONFIRM, ReplicaMessages.Confirm.of(home), DISK_TIMEOUT)
+                .confirmed();
+    }
+
+    @Override
     public void write(String transfer, byte[] bytes) throws IOException, InterruptedException {
         node.call(ReplicaCalls.WRITE, new ReplicaMessages.Write(transfer, bytes), DISK_TIMEOUT);
     }

@@ -32,6 +32,16 @@ public final class ReplicaCalls {
             (server, peer, request) -> run(
                     server, service -> ReplicaMessages.Receiving.of(service.receive(request.offer(), peer.node()))));
 
+    /// The home node makes this call only if the replica has a fingerprint, so Carrel 0.17.0 never gets it.
+    public static final NodeCall<ReplicaMessages.Confirm, ReplicaMessages.Confirmation> CONFIRM = new NodeCall<>(
+            "/v1/replica/confirm",
+            AGENTS,
+            AGENTS,
+            ReplicaMessages.Confirm.class,
+            ReplicaMessages.Confirmation.class,
+            (server, peer, request) -> run(
+                    server, service -> new ReplicaMessages.Confirmation(service.confirm(request.home(), peer.node()))));
+
     public static final NodeCall<ReplicaMessages.Write, Nothing> WRITE = new NodeCall<>(
             "/v1/replica/write", AGENTS, AGENTS, ReplicaMessages.Write.class, Nothing.class, ReplicaCalls::write);
 
@@ -65,7 +75,7 @@ public final class ReplicaCalls {
     private ReplicaCalls() {}
 
     public static void addTo(NodeProtocol protocol) {
-        protocol.add(REPLICAS, RECEIVE, WRITE, READ, RESTORE, RECOVER);
+        protocol.add(REPLICAS, RECEIVE, CONFIRM, WRITE, READ, RESTORE, RECOVER);
         protocol.addClient(ReplicaService.class, "replicas of home directories", RemoteReplicas::new);
     }
 

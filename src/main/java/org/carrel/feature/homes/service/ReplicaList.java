@@ -44,13 +44,17 @@ final class ReplicaList {
     private final Map<Owner, Replica> replicas = new TreeMap<>();
     private final Map<Owner, List<Replica>> restored = new TreeMap<>();
     private final Map<Owner, Returned> returned = new TreeMap<>();
+    /// The content of the file, if it is known.
+    private Optional<String> saved = Optional.empty();
 
     /// Loads the list from the file. If the file cannot be read, the list is empty.
     ReplicaList(Path file) {
         this.file = file;
         if (Files.notExists(file)) return;
         try {
-            Files.readAllLines(file).forEach(this::read);
+            String text = Files.readString(file);
+            text.lines().forEach(this::read);
+            saved = Optional.of(text);
         } catch (IOException unreadable) {
             log.error(
                     "could not read the list of home directory replicas; any"
@@ -127,6 +131,12 @@ final class ReplicaList {
             replicas.remove(copy.user());
             boolean isEmpty = copy.content() == StoredCopy.Content.EMPTY;
             if (!copy.exists()) continue;
+            Replica known = before.get(copy.user());
+            // The label lacks the time of the last confirmation.
+            if (known != null && known.label().equals(copy.label()) && known.isEmpty() == isEmpty) {
+                replicas.put(copy.user(), known);
+                continue;
+            }
             copy.label()
                     .transfer()
                     .map(last -> new Replica(copy.user(), last.from(), last.at(), last.missing()))
@@ -135,6 +145,13 @@ final class ReplicaList {
                     .ifPresent(it -> replicas.put(it.user(), it));
         }
         if (!replicas.equals(before)) writeIfPossible();
+    }
+
+    /// Updates the time of a replica that equals its home. The time is not saved, because an unchanged home must
+    /// cause no writes. After a restart, the replica has the time of its transfer until it is confirmed again.
+    synchronized void recordConfirmation(Owner user, Instant now) {
+        replicas.computeIfPresent(
+                user, (_, it) -> new Replica(user, it.home(), now, it.missing(), it.label(), it.isEmpty()));
     }
 
     synchronized void recordPromotion(Replica replica) {
@@ -165,7 +182,11 @@ final class ReplicaList {
         replicas.values().forEach(one -> text.append(line(REPLICA, one.user(), one.home(), one.at(), one.missing())));
         restored().forEach(one -> text.append(line(RESTORED, one.user(), one.home(), one.at(), one.missing())));
         returned.values().forEach(one -> text.append(line(RETURNED, one.user(), one.from(), one.at(), one.folder())));
+        Optional<String> content = Optional.of(text.toString());
+        if (content.equals(saved)) return;
+        saved = Optional.empty();
         AtomicFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+        saved = content;
     }
 
     private static String line(String what, Owner user, NodeName home, Instant at, String rest) {

@@ -126,17 +126,40 @@ public final class ReplicaMessages {
     /// @param rest the value of `Offer.isReturn`
     /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message
     /// @param handOver the value of `Offer.isHandOver`. Carrel 0.17.0 neither sends nor reads it
+    /// @param fingerprint null if Carrel 0.17.0 or earlier sent the message
     public record Receive(
-            String user, boolean rest, @Nullable String label, boolean handOver) {
+            String user,
+            boolean rest,
+            @Nullable String label,
+            boolean handOver,
+            @Nullable String fingerprint) {
         static Receive of(ReplicaService.Offer offer) {
             return new Receive(
-                    offer.user().value(), offer.isReturn(), offer.label().text(), offer.isHandOver());
+                    offer.user().value(),
+                    offer.isReturn(),
+                    offer.label().text(),
+                    offer.isHandOver(),
+                    offer.fingerprint());
         }
 
         public ReplicaService.Offer offer() {
-            return new ReplicaService.Offer(Owner.parse(user), labelOf(label), rest, handOver);
+            return new ReplicaService.Offer(
+                    Owner.parse(user), labelOf(label), rest, handOver, fingerprint == null ? "" : fingerprint);
         }
     }
+
+    /// @param label the label in the format of `HomeLabel.text`
+    public record Confirm(String user, String label, String fingerprint, boolean empty) {
+        static Confirm of(ReplicaService.HomeState home) {
+            return new Confirm(home.user().value(), home.label().text(), home.fingerprint(), home.isEmpty());
+        }
+
+        ReplicaService.HomeState home() {
+            return new ReplicaService.HomeState(Owner.parse(user), HomeLabel.parse(label), fingerprint, empty);
+        }
+    }
+
+    public record Confirmation(boolean confirmed) {}
 
     /// @param refused the reason why the transfer was rejected, or null if it was accepted
     public record Receiving(

@@ -19,16 +19,34 @@ import org.slf4j.LoggerFactory;
 record ReplicaSender(ReplicaFiles files, NodeId me) {
     private static final Logger log = LoggerFactory.getLogger(ReplicaSender.class);
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+    /// The coarsest timestamps of any file system have steps of two seconds.
+    private static final Duration MIN_CHANGE_AGE = Duration.ofSeconds(3);
+
+    /// Returns the home's fingerprint, or an empty string if there is any doubt. The home is then copied, and the
+    /// copy reports a lasting problem.
+    static String fingerprint(ReplicaFiles files, Owner user) throws InterruptedException {
+        try {
+            return files.fingerprint(user, MIN_CHANGE_AGE);
+        } catch (IOException failed) {
+            log.debug("could not check a home directory for changes user={} cause={}", user, failed.toString());
+            return "";
+        }
+    }
 
     /// Sends a home directory to its replica. Blocks until the receiving node has stored all files.
     void send(StoredCopy home, ReplicaService to) throws IOException, InterruptedException {
-        transfer(home, new Offer(home.user(), home.label(), false), to);
+        send(home, "", to);
+    }
+
+    /// @param fingerprint must be from before this call, so that a change during the transfer causes another one
+    void send(StoredCopy home, String fingerprint, ReplicaService to) throws IOException, InterruptedException {
+        transfer(home, new Offer(home.user(), home.label(), false, false, fingerprint), to);
     }
 
     /// Sends a set-aside directory to its owner's current home directory. Blocks until all files have arrived.
     void sendBack(StoredCopy held, Owner owner, HomeLabel offered, boolean isHandOver, ReplicaService to)
             throws IOException, InterruptedException {
-        transfer(held, new Offer(owner, offered, true, isHandOver), to);
+        transfer(held, new Offer(owner, offered, true, isHandOver, ""), to);
     }
 
     private void transfer(StoredCopy copy, Offer offer, ReplicaService to) throws IOException, InterruptedException {

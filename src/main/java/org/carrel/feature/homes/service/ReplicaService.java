@@ -49,7 +49,7 @@ public interface ReplicaService {
 
     /// A replica of a user's home directory.
     /// @param home the node that sent the replica
-    /// @param at when the transfer started, by the receiving node's clock
+    /// @param at when the transfer started or the replica was last confirmed, by the receiving node's clock
     /// @param missing the files that could not be read; usually empty
     record Replica(Owner user, NodeName home, Instant at, String missing, HomeLabel label, boolean isEmpty) {
         /// Creates a replica without a label. Earlier Carrel versions report replicas this way.
@@ -69,11 +69,20 @@ public interface ReplicaService {
     /// @param isReturn if false, the files update the replica. If true, the files that differ go into a new folder
     ///     in the user's home directory
     /// @param isHandOver whether the returned files are those of a removed user
-    record Offer(Owner user, HomeLabel label, boolean isReturn, boolean isHandOver) {
+    /// @param fingerprint the home's fingerprint from before this offer, or an empty string
+    record Offer(Owner user, HomeLabel label, boolean isReturn, boolean isHandOver, String fingerprint) {
         public Offer(Owner user, HomeLabel label, boolean isReturn) {
-            this(user, label, isReturn, false);
+            this(user, label, isReturn, false, "");
         }
     }
+
+    /// A home directory as its node has just found it.
+    record HomeState(Owner user, HomeLabel label, String fingerprint, boolean isEmpty) {}
+
+    /// Asks whether this node's replica equals the home, so that no transfer is needed. If it does, the replica
+    /// counts as updated now.
+    /// @param from the caller, according to its certificate
+    boolean confirm(HomeState home, NodeId from) throws IOException, InterruptedException;
 
     /// Starts a transfer. The transfer is canceled if the sender makes no call for a minute.
     /// @param from the caller, according to its certificate

@@ -29,6 +29,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeProblems.Problem;
+import org.carrel.feature.homes.service.ReplicaService.HomeState;
 import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.feature.homes.service.UnflushedHomes.Mark;
 import org.carrel.launch.storage.StoredCopies;
@@ -40,6 +41,8 @@ import org.slf4j.LoggerFactory;
 /// * once more after its last session ends
 /// * daily while it is unused
 /// * whenever it has no replica
+///
+/// If the directory has not changed, the replica's node confirms its copy instead (ADR 153).
 final class ReplicaUpdates implements AutoCloseable {
     private static final AlertType NO_REPLICA = AlertType.error(
             "files.no-replica",
@@ -219,7 +222,7 @@ final class ReplicaUpdates implements AutoCloseable {
                 .filter(it -> it.missing().isEmpty())
                 .map(Replica::at)
                 .max(Comparator.naturalOrder())
-                .ifPresentOrElse(at -> lastComplete.put(user, at), () -> lastComplete.putIfAbsent(user, now));
+                .ifPresentOrElse(at -> recordComplete(user, at), () -> lastComplete.putIfAbsent(user, now));
         badReplicas.set(user, problemWith(user, replicas, now));
         if (replicas.isEmpty() && diverged.isEmpty() && !mayCreateReplica) return;
         boolean isUrgent = replicas.isEmpty() || diverged.isPresent();
@@ -228,7 +231,8 @@ final class ReplicaUpdates implements AutoCloseable {
         // the user.
         Optional<NodeName> holder = diverged.or(() -> survey.chooseHolder(user));
         String writer = writer(location);
-        if (holder.isPresent()) queue.add(user, () -> send(home, writer, holder.get()));
+        Optional<Replica> present = holder.map(replicas::get);
+        if (holder.isPresent()) queue.add(user, () -> send(home, writer, holder.get(), present));
         else {
             survey.noSpaceReason().ifPresent(reason -> failures.put(user, failure(reason)));
             // Without a new generation, a replica that becomes reachable later would appear to include these changes.
@@ -238,6 +242,12 @@ final class ReplicaUpdates implements AutoCloseable {
                     .isPresent();
             if (changed.contains(user) && !isRecorded) advance(home, writer);
         }
+    }
+
+    /// A replica's time goes back when its node restarts and forgets the confirmations. The home is then due.
+    private void recordComplete(Owner user, Instant at) {
+        Instant before = lastComplete.put(user, at);
+        if (before != null && at.isBefore(before)) lastAttempt.remove(user);
     }
 
     private boolean isDue(StoredCopy home, Collection<Replica> replicas, boolean isUrgent, Instant now) {
@@ -270,9 +280,20 @@ final class ReplicaUpdates implements AutoCloseable {
         return Optional.of(home.with(next));
     }
 
-    private void send(StoredCopy checked, String writer, NodeName to) {
+    /// @param present the replica that the receiving node has reported
+    private void send(StoredCopy checked, String writer, NodeName to, Optional<Replica> present) {
         Owner user = checked.user();
         try {
+            // A session that is seen from here on may write behind the walk, so its mark must stay.
+            boolean wasUsed = changed.remove(user);
+            String fingerprint = ReplicaSender.fingerprint(sender.files(), user);
+            if (present.isPresent() && isConfirmed(checked, fingerprint, present.get(), to)) {
+                lastAttempt.put(user, time.instant());
+                unflushed.recordUnchanged(user, this::mayChange);
+                failures.remove(user);
+                return;
+            }
+            if (wasUsed) changed.add(user);
             // The transfer may have waited in the queue, and the check applies only to the home as it was.
             StoredCopy home = copies.find(user, Kind.HOME);
             if (!home.exists() || home.content() == Content.EMPTY && checked.content() == Content.FILES) return;
@@ -280,7 +301,7 @@ final class ReplicaUpdates implements AutoCloseable {
             if (advanced.isEmpty()) return;
             lastAttempt.put(user, time.instant());
             changed.remove(user);
-            sender.send(advanced.get(), nodes.at(to).api(ReplicaService.class));
+            sender.send(advanced.get(), fingerprint, nodes.at(to).api(ReplicaService.class));
             // rsync reads from the page cache, so only a flush after the transfer covers everything that was sent.
             sender.files().flush(user);
             advanced.get().label().lineage().ifPresent(sent -> unflushed.recordFlush(user, sent, this::mayChange));
@@ -295,6 +316,24 @@ final class ReplicaUpdates implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             justSent.add(user);
+        }
+    }
+
+    /// Returns whether the home is as it was at its last transfer, and the holder still has that generation.
+    private boolean isConfirmed(StoredCopy home, String fingerprint, Replica reported, NodeName holder)
+            throws InterruptedException {
+        Owner user = home.user();
+        boolean isUnchanged = reported.label()
+                .transfer()
+                .filter(last -> last.hasCopied(fingerprint))
+                .isPresent();
+        if (!isUnchanged || homes.isChanging(user) || !unflushed.isLastTransferFlushed(user)) return false;
+        HomeState state = new HomeState(user, home.label(), fingerprint, home.content() == Content.EMPTY);
+        try {
+            return nodes.at(holder).api(ReplicaService.class).confirm(state, sender.me());
+        } catch (IOException | RuntimeException failed) {
+            log.debug("could not confirm a replica user={} holder={} cause={}", user, holder, failed.toString());
+            return false;
         }
     }
 

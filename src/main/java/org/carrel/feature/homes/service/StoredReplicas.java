@@ -19,6 +19,7 @@ import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
+import org.carrel.feature.homes.service.ReplicaService.HomeState;
 import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
@@ -112,6 +113,24 @@ final class StoredReplicas {
 
     void unlock(Owner user) {
         busy.remove(user);
+    }
+
+    /// Returns whether the replica on the disk is a complete copy of the home in this state, and is not due for
+    /// verification. If so, the replica counts as updated now. The caller must hold the lock from `tryLock`.
+    boolean confirm(HomeState home, NodeName from) throws IOException {
+        StoredCopy replica = refresh(home.user());
+        Instant now = time.instant();
+        boolean isCurrent = replica.content() == (home.isEmpty() ? Content.EMPTY : Content.FILES)
+                && registry.owners().owns(home.user(), replica.label())
+                && replica.label().lineage().equals(home.label().lineage())
+                && replica.label()
+                        .transfer()
+                        .filter(last -> last.from().equals(from) && last.hasCopied(home.fingerprint()))
+                        .filter(last -> !now.isBefore(last.at()))
+                        .filter(last -> now.isBefore(last.verified().plus(LocalReplicaService.VERIFY_EVERY)))
+                        .isPresent();
+        if (isCurrent) list.recordConfirmation(home.user(), now);
+        return isCurrent;
     }
 
     /// Prepares to overwrite the user's replica without losing changes that exist only there. If the replica is

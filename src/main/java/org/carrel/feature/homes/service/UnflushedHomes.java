@@ -108,6 +108,19 @@ public final class UnflushedHomes {
         }
     }
 
+    /// Returns false if a generation may have been sent without a flush after it.
+    boolean isLastTransferFlushed(Owner user) {
+        Mark mark = marks.get(user);
+        return mark == null || mark.flushed().equals(mark.latest());
+    }
+
+    /// Records that a home has not changed since it was flushed. Its record stays only if it is still in use.
+    void recordUnchanged(Owner user, Predicate<Owner> isInUse) {
+        synchronized (lockOf(user)) {
+            if (!isInUse.test(user)) remove(user);
+        }
+    }
+
     private Object lockOf(Owner user) {
         return locks.computeIfAbsent(user, _ -> new Object());
     }

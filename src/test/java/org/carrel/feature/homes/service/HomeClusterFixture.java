@@ -98,6 +98,9 @@ final class HomeClusterFixture implements AutoCloseable {
         volatile boolean skipsFlush;
         /// Runs at the end of a transfer.
         volatile Runnable beforeFlush = () -> {};
+        /// The launcher's replica operations, without the wait that coarse timestamps would need.
+        final ReplicaFiles files;
+
         DiskReserve.Usage freeSpace = () -> 50;
         private Map<SessionId, Session> sessions = Map.of();
         private boolean isShuttingDown;
@@ -113,7 +116,7 @@ final class HomeClusterFixture implements AutoCloseable {
             registry = new HomeRegistry(name, store, users);
             registry.followRenames(disk.resolve("home"), false);
             homes = new LocalHomes(registry, key -> Optional.of(key.owner()));
-            ReplicaFiles files = launcher.replicas();
+            files = failing(ReplicaFiles.class, launcher.replicas(), "", () -> false);
             DiskReserve reserve = new DiskReserve(LIMITS.freePercent(), () -> freeSpace.freePercent());
             replicas = new LocalReplicaService(
                     homes,
@@ -158,7 +161,8 @@ final class HomeClusterFixture implements AutoCloseable {
         private <T> T failing(Class<T> type, T target, String methodName, BooleanSupplier isFailing) {
             return type.cast(Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
-                        if (method.getName().equals("flush")) beforeFlush.run();
+                        if (method.getName().equals("flush") && methodName.equals("flush")) beforeFlush.run();
+                        if (method.getName().equals("fingerprint")) arguments[1] = Duration.ZERO;
                         if (isFailing.getAsBoolean() && method.getName().equals(methodName))
                             throw new IOException("No space left on device");
                         try {

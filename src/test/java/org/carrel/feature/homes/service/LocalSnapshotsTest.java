@@ -43,7 +43,7 @@ class LocalSnapshotsTest {
     }
 
     private void createSnapshots() {
-        createSnapshots(node.launcher.replicas());
+        createSnapshots(node.files);
     }
 
     private void createSnapshots(ReplicaFiles files) {
@@ -90,6 +90,16 @@ class LocalSnapshotsTest {
         assertThat(cluster.replicaNode()).isNotSameAs(node);
         assertThat(savedTexts()).containsExactly("first", "second");
         assertThat(cluster.filesOf(ADA)).containsExactly("note=second");
+    }
+
+    @Test
+    void an_unchanged_home_gets_no_snapshot_even_after_a_restart() throws Exception {
+        node.writeInSession("note", "first");
+        round();
+        snapshots.schedule(ADA);
+        restart();
+        round();
+        assertThat(savedTexts()).containsExactly("first");
     }
 
     @Test

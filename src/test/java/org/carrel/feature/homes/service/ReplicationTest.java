@@ -28,6 +28,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
 import org.carrel.feature.homes.service.HomeService.Answer;
+import org.carrel.feature.homes.service.ReplicaService.HomeState;
 import org.carrel.feature.homes.service.ReplicaService.Offer;
 import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.launch.storage.ReplicaFiles;
@@ -293,6 +294,57 @@ class ReplicationTest {
         lab.clock.advance(Duration.ofDays(1));
         n1.round();
         assertThat(holder.replica().orElseThrow().at()).isEqualTo(lab.clock.instant());
+    }
+
+    @Test
+    void an_unchanged_home_is_confirmed_instead_of_copied_even_after_restarts() throws Exception {
+        Machine holder = replicatedNote("one");
+        HomeLabel copied = holder.replica().orElseThrow().label();
+        n1.startSession();
+        lab.replicate(n1);
+        holder.round();
+        assertConfirmed(holder, copied);
+
+        n1 = n1.restart();
+        lab.replicate(n1);
+        assertConfirmed(holder, copied);
+
+        n1.round();
+        holder = holder.restart();
+        lab.replicate(n1);
+        assertConfirmed(holder, copied);
+    }
+
+    private void assertConfirmed(Machine holder, HomeLabel copied) throws IOException {
+        assertThat(holder.replica().orElseThrow().label()).isEqualTo(copied);
+        assertThat(holder.replica().orElseThrow().at()).isEqualTo(lab.clock.instant());
+        assertThat(holder.replicaDirectory().resolve("snapshots")).doesNotExist();
+    }
+
+    @Test
+    void a_replica_confirms_only_its_own_generation_and_fingerprint_to_the_home_node() throws Exception {
+        Machine holder = replicatedNote("one");
+        HomeLabel label = holder.replica().orElseThrow().label();
+        HomeLabel later = label.with(label.lineage().orElseThrow().next("a"));
+        String fingerprint = label.transfer().orElseThrow().fingerprint();
+        HomeState same = new HomeState(ADA, label, fingerprint, false);
+        assertThat(holder.replicas.confirm(same, n1.id)).isTrue();
+        assertThat(holder.replicas.confirm(same, lab.other(n1, holder).id)).isFalse();
+        for (HomeState other : List.of(
+                new HomeState(ADA, later, fingerprint, false),
+                new HomeState(ADA, label, "0".repeat(fingerprint.length()), false),
+                new HomeState(ADA, label, "", false),
+                new HomeState(ADA, label, fingerprint, true)))
+            assertThat(holder.replicas.confirm(other, n1.id)).isFalse();
+    }
+
+    @Test
+    void an_unchanged_home_is_copied_again_if_it_was_not_flushed() throws Exception {
+        n1.skipsFlush = true;
+        Machine holder = replicatedNote("one");
+        n1.skipsFlush = false;
+        lab.replicate(n1);
+        assertThat(holder.replicaDirectory().resolve("snapshots")).exists();
     }
 
     @Test
