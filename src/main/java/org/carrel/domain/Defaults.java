@@ -13,8 +13,8 @@ public enum Defaults {
     V0_10("0.10"),
     /// Turns on `node.overcommit`, `notify.webhook-alerts` and `sessions.private-ports`.
     V0_11("0.11"),
-    /// Turns on `sessions.disk-guard`, `sessions.editor-settings`, `sessions.http-proxy`, `sessions.previews` and
-    /// `sessions.private-tmp`. This set is not released yet.
+    /// Turns on `homes.replicas.limit-snapshots`, `sessions.disk-guard`, `sessions.editor-settings`,
+    /// `sessions.http-proxy`, `sessions.previews` and `sessions.private-tmp`. This set is not released yet.
     V0_18("0.18");
 
     public static final Defaults LATEST = values()[values().length - 1];

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -24,7 +25,26 @@ public final class SnapshotRetention {
     private static final Duration KEEP_HOURLY = Duration.ofDays(1);
     private static final Duration KEEP_DAILY = Duration.ofDays(7);
 
+    /// The number of newest snapshots that come before all others when space is short.
+    private static final int NEWEST = 3;
+    /// A home of any size may keep this many snapshots: the newest ones, eight daily ones and an hourly one.
+    public static final int MIN_KEPT = 12;
+
     private SnapshotRetention() {}
+
+    /// Returns the snapshots that exceed a number, least useful first. The most useful ones are the newest few,
+    /// then the daily ones, then the hourly ones. Within each group, newer is more useful.
+    public static List<Instant> surplus(Collection<Instant> snapshots, long maxCount, Instant now) {
+        List<Instant> oldestFirst = snapshots.stream().sorted().toList();
+        Set<Instant> ranked = new LinkedHashSet<>();
+        oldestFirst.reversed().stream().limit(NEWEST).forEach(ranked::add);
+        ranked.addAll(
+                firstOfEach(ChronoUnit.DAYS, oldestFirst, now.minus(KEEP_DAILY)).reversed());
+        ranked.addAll(firstOfEach(ChronoUnit.HOURS, oldestFirst, now.minus(KEEP_HOURLY))
+                .reversed());
+        ranked.addAll(oldestFirst.reversed());
+        return ranked.stream().skip(Math.max(MIN_KEPT, maxCount)).toList().reversed();
+    }
 
     public static List<Instant> expired(Collection<Instant> snapshots, Instant now) {
         List<Instant> oldestFirst = snapshots.stream().sorted().toList();

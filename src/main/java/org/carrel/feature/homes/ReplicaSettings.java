@@ -1,6 +1,7 @@
 package org.carrel.feature.homes;
 
 import static org.carrel.base.yaml.ValueType.durationOrNever;
+import static org.carrel.base.yaml.ValueType.flag;
 import static org.carrel.base.yaml.ValueType.number;
 import static org.carrel.base.yaml.ValueType.section;
 import static org.carrel.base.yaml.ValueType.size;
@@ -17,6 +18,7 @@ import org.carrel.config.CoreKeys;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsCheck;
 import org.carrel.config.SettingsSection;
+import org.carrel.domain.Defaults;
 import org.carrel.feature.homes.model.ReplicaLimits;
 
 /// Reads the section `homes.replicas`.
@@ -40,6 +42,11 @@ public final class ReplicaSettings {
             .byDefault(ReplicaLimits.DEFAULT.freePercent())
             .help("The minimum free disk space, as a percentage from {range}. If less space is free, this node"
                     + " does not accept replicas of home directories or save earlier versions.");
+    private static final Setting<Boolean> LIMIT_SNAPSHOTS = REPLICAS.declare("limit-snapshots", flag())
+            .byDefault(false)
+            .changedIn(Defaults.V0_18, true)
+            .help("Whether this node keeps [fewer snapshots](home-replicas.md#disk-space-for-snapshots) of a large"
+                    + " home directory that changes often.");
 
     /// The demo waits for a replica before it stops a node, and must also work on a laptop with a nearly full disk.
     private static final ReplicaLimits DEMO_CLUSTER =
@@ -56,8 +63,9 @@ public final class ReplicaSettings {
                     Optional<Duration> every = replicas.get(EVERY);
                     long bytesPerSecond = replicas.get(BANDWIDTH);
                     int freePercent = replicas.get(FREE_PERCENT);
+                    boolean limitsSnapshots = replicas.get(LIMIT_SNAPSHOTS);
                     replicas.rejectUnknownKeys();
-                    return every.map(it -> new ReplicaLimits(it, bytesPerSecond, freePercent));
+                    return every.map(it -> new ReplicaLimits(it, bytesPerSecond, freePercent, limitsSnapshots));
                 }
 
                 @Override

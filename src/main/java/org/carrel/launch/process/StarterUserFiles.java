@@ -141,6 +141,11 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
+    public void limitSnapshots(Owner user, long maxBytes, Instant now) throws IOException {
+        starter.run(new Request.LimitSnapshots(user, maxBytes, now));
+    }
+
+    @Override
     public List<StoredCopy> all() throws IOException {
         Optional<List<StoredCopy>> known = starter.state().homesWhileAsleep().flatMap(HomesListing::ifCurrent);
         if (known.isPresent()) return known.get();

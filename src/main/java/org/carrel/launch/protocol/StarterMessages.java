@@ -148,6 +148,8 @@ public final class StarterMessages {
 
         record PruneReplica(Owner user, boolean isObsolete, Instant now) implements Request {}
 
+        record LimitSnapshots(Owner user, long maxBytes, Instant now) implements Request {}
+
         /// The response is `FoundCopies`.
         record Copies() implements Request {}
 

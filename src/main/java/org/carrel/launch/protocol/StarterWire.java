@@ -121,7 +121,8 @@ public final class StarterWire {
         FLUSH_HOME,
         REUSED_NAME,
         MEASURE_DELETED_FILES,
-        FINGERPRINT_HOME
+        FINGERPRINT_HOME,
+        LIMIT_SNAPSHOTS
     }
 
     private enum ResponseType {
@@ -275,6 +276,11 @@ public final class StarterWire {
                     out.writeBoolean(isObsolete);
                     out.writeLong(now.toEpochMilli());
                 }
+                case Request.LimitSnapshots(var user, var maxBytes, var now) -> {
+                    write(writeEnum(out, RequestType.LIMIT_SNAPSHOTS), user.value());
+                    out.writeLong(maxBytes);
+                    out.writeLong(now.toEpochMilli());
+                }
                 case Request.FormerCopies() -> writeEnum(out, RequestType.FORMER_COPIES);
                 case Request.Erase(var former) -> write(writeEnum(out, RequestType.ERASE), former);
                 case Request.Copies() -> writeEnum(out, RequestType.COPIES);
@@ -387,6 +393,8 @@ public final class StarterWire {
             case RESTORE_REPLICA -> new Request.RestoreReplica(Owner.parse(text(in)));
             case PRUNE_REPLICA ->
                 new Request.PruneReplica(Owner.parse(text(in)), readBoolean(in), Instant.ofEpochMilli(in.getLong()));
+            case LIMIT_SNAPSHOTS ->
+                new Request.LimitSnapshots(Owner.parse(text(in)), in.getLong(), Instant.ofEpochMilli(in.getLong()));
             case FORMER_COPIES -> new Request.FormerCopies();
             case ERASE -> new Request.Erase(copy(in));
             case COPIES -> new Request.Copies();

@@ -546,6 +546,12 @@ public final class LocalUserFiles implements UserFiles {
     }
 
     @Override
+    public void limitSnapshots(Owner user, long maxBytes, Instant now) throws IOException, InterruptedException {
+        requireResponsive(user);
+        replicas.limitSnapshots(user, maxBytes, now);
+    }
+
+    @Override
     public List<StoredCopy> all() throws IOException {
         timed(directories.homes(), () -> openAndRemember() && checkOwners());
         return directory.all();

@@ -6,16 +6,19 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.carrel.base.file.Durable;
 import org.carrel.domain.home.SnapshotRetention;
@@ -45,6 +48,12 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     static final String RETURNED = "returned";
     private static final String FORMER = "former";
     private static final String INCOMPLETE = "incomplete";
+    /// Each inode counts as at least one block, so that a limit on space also limits inodes.
+    private static final long MIN_INODE_KIB = 4;
+    /// Each transfer adds one snapshot, so the number still falls. One unusual snapshot cannot erase the history.
+    private static final int MAX_DELETED_AT_ONCE = 2;
+
+    private static final Duration MEASURE_TIMEOUT = Duration.ofMinutes(2);
 
     /// A script that empties a directory, after making its subdirectories writable. The script never changes the
     /// mode of a file, because other snapshots may share the file through a hard link.
@@ -155,6 +164,28 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         if (Files.exists(older)) run("exec find \"$1\" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} +", older);
         for (Path directory : List.of(older, root.resolve(FORMER), root.resolve("snapshots"), root))
             if (HomesDirectory.content(directory) == Content.EMPTY) Files.delete(directory);
+    }
+
+    /// See `ReplicaFiles.limitSnapshots`.
+    void limitSnapshots(long maxBytes, Instant now) throws IOException, InterruptedException {
+        List<Instant> all = snapshots();
+        if (all.size() <= SnapshotRetention.MIN_KEPT) return;
+        long maxCount = maxBytes / unsharedBytes(snapshot(Collections.max(all)));
+        List<Instant> surplus = SnapshotRetention.surplus(all, maxCount, now);
+        for (Instant time : surplus.stream().limit(MAX_DELETED_AT_ONCE).toList()) delete(snapshot(time));
+    }
+
+    /// Returns the space of a snapshot's folders, and of the files that no other version has. A large file that was
+    /// added or deleted once is shared with a neighbor, so it costs the user no snapshots.
+    private long unsharedBytes(Path version) throws IOException, InterruptedException {
+        List<String> find = List.of(
+                "find", version.toString(), "-xdev", "(", "-type", "d", "-o", "-links", "1", ")", "-printf", "%k\\n");
+        LongAdder kib = new LongAdder();
+        // The exit status is ignored, because an unreadable folder only makes the estimate lower.
+        UserProgram.describe(uid(), find).streamLines(MEASURE_TIMEOUT, line -> {
+            if (line.matches("[0-9]{1,12}")) kib.add(Math.max(MIN_INODE_KIB, Long.parseLong(line)));
+        });
+        return Math.max(MIN_INODE_KIB, kib.sum()) << 10;
     }
 
     /// Deletes rsync's temporary directories from the replica. An earlier Carrel version left them there when a

@@ -317,6 +317,11 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         if (Files.notExists(directory.root())) homes.relabel(replica, HomeLabel.NONE);
     }
 
+    @Override
+    public void limitSnapshots(Owner user, long maxBytes, Instant now) throws IOException, InterruptedException {
+        homes.replica(user).limitSnapshots(maxBytes, now);
+    }
+
     /// Receives files into `into`.
     /// @return a description of the files that the sender could not read, or an empty string if there were none
     private String receive(

@@ -262,6 +262,8 @@ public final class Starter implements AutoCloseable {
             case Request.RestoreReplica(var user) -> done(() -> userFiles.restore(user));
             case Request.PruneReplica(var user, var isObsolete, var now) ->
                 done(() -> userFiles.prune(user, isObsolete, now));
+            case Request.LimitSnapshots(var user, var maxBytes, var now) ->
+                done(() -> userFiles.limitSnapshots(user, maxBytes, now));
             case Request.FormerCopies() -> new Response.FoundCopies(userFiles.formerCopies());
             case Request.Erase(var former) -> done(() -> userFiles.erase(former));
             case Request.Copies() -> new Response.FoundCopies(userFiles.all());

@@ -60,4 +60,8 @@ public interface ReplicaFiles {
     /// @param isObsolete whether the replica itself is no longer needed. If true, the replica becomes a snapshot
     ///     and expires like any other snapshot.
     void prune(Owner user, boolean isObsolete, Instant now) throws IOException, InterruptedException;
+
+    /// Deletes a few of the least useful snapshots, if all of them would exceed `maxBytes` at the size of the newest
+    /// one. Call this method after each transfer. See `SnapshotRetention.surplus` for what stays.
+    void limitSnapshots(Owner user, long maxBytes, Instant now) throws IOException, InterruptedException;
 }

@@ -34,6 +34,22 @@ class SnapshotRetentionTest {
     }
 
     @Test
+    void a_home_without_space_keeps_the_newest_snapshots_and_one_for_each_day() {
+        Instant end = START.plus(Duration.ofDays(10)).plus(Duration.ofMinutes(30));
+        List<Instant> kept = new ArrayList<>();
+        for (Instant now = START; !now.isAfter(end); now = now.plus(Duration.ofMinutes(3))) {
+            kept.add(now);
+            kept.removeAll(SnapshotRetention.expired(kept, now));
+            kept.removeAll(SnapshotRetention.surplus(kept, 0, now));
+        }
+        assertThat(kept)
+                .hasSize(SnapshotRetention.MIN_KEPT)
+                .contains(end, end.minus(Duration.ofMinutes(6)), end.truncatedTo(ChronoUnit.HOURS));
+        for (int days = 0; days <= 7; days++)
+            assertThat(kept).contains(end.truncatedTo(ChronoUnit.DAYS).minus(Duration.ofDays(days)));
+    }
+
+    @Test
     void a_short_interval_keeps_a_limited_number_and_the_state_before_the_first_change() {
         assertThat(keptAfter(Duration.ofMinutes(50), Duration.ofSeconds(5)))
                 .hasSize(61)

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
@@ -359,6 +360,27 @@ class ReplicasTest {
         assertThat(replica).doesNotExist();
         assertThat(n2.copies().all()).isEmpty();
         home.resolve("read-only").toFile().setWritable(true);
+    }
+
+    @Test
+    void only_files_that_keep_changing_cost_snapshots() throws Exception {
+        Path shared = Files.write(home.resolve("data"), new byte[1 << 20]);
+        Path snapshots = replica.resolve("snapshots");
+        for (int second = 10; second < 25; second++) {
+            Path snapshot = Files.createDirectories(snapshots.resolve("20260102-0900" + second + "-000"));
+            Files.createLink(snapshot.resolve("data"), shared);
+        }
+        n2.replicas().limitSnapshots(ADA, 1 << 20, NOW);
+        assertThat(snapshots.toFile().list()).hasSize(15);
+
+        byte[] changed = new byte[1 << 20];
+        new Random(1).nextBytes(changed);
+        Files.write(snapshots.resolve("20260102-090024-000/result"), changed);
+        for (int expected : List.of(13, 12, 12)) {
+            n2.replicas().limitSnapshots(ADA, 1 << 20, NOW);
+            assertThat(snapshots.toFile().list()).hasSize(expected);
+        }
+        assertThat(snapshots.toFile().list()).contains("20260102-090010-000", "20260102-090024-000");
     }
 
     @Test

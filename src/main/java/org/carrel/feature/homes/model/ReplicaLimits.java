@@ -8,7 +8,9 @@ import java.time.Duration;
 /// @param interval the interval between replications of a home that is in use
 /// @param bytesPerSecond the maximum bandwidth of a transfer to this node
 /// @param freePercent the percentage of the disk that must stay free, 0 to 100
-public record ReplicaLimits(Duration interval, long bytesPerSecond, int freePercent) {
+/// @param limitsSnapshots whether a home keeps fewer snapshots if they would exceed `MAX_SNAPSHOT_BYTES`
+public record ReplicaLimits(Duration interval, long bytesPerSecond, int freePercent, boolean limitsSnapshots) {
+    public static final long MAX_SNAPSHOT_BYTES = 512 << 20;
     public static final ReplicaLimits DEFAULT = new ReplicaLimits(Duration.ofMinutes(3), 20 << 20, 20);
 
     public ReplicaLimits {
@@ -18,5 +20,9 @@ public record ReplicaLimits(Duration interval, long bytesPerSecond, int freePerc
         require(
                 freePercent >= 0 && freePercent <= 100,
                 "the minimum free disk space must be between 0 and 100 percent");
+    }
+
+    public ReplicaLimits(Duration interval, long bytesPerSecond, int freePercent) {
+        this(interval, bytesPerSecond, freePercent, true);
     }
 }

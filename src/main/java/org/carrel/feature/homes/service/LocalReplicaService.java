@@ -72,6 +72,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private final DivergedCopyReceiver divergedCopies;
     private final DiskReserve reserve;
     private final long bytesPerSecond;
+    private final boolean limitsSnapshots;
     private final Views views;
     private final InstantSource time;
     private final Loop pruning;
@@ -103,6 +104,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         this.stored = new StoredReplicas(registry, copies, files, list, time);
         this.reserve = reserve;
         this.bytesPerSecond = limits.bytesPerSecond();
+        this.limitsSnapshots = limits.limitsSnapshots();
         this.views = views;
         this.time = time;
         this.divergedCopies = new DivergedCopyReceiver(registry, copies, files, list, bytesPerSecond, time, additions);
@@ -246,6 +248,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
                 Duration.between(started, time.instant()).toMillis(),
                 replica.label().transfer().map(Transfer::missing).orElse(""));
         stored.prune(user);
+        if (limitsSnapshots) stored.limitSnapshots(user);
     }
 
     /// Returns the verification time for the replica's new label. A result of `now` makes this transfer verify all

@@ -188,6 +188,7 @@ public final class LocalSnapshots implements AlertSource, SnapshotStatus, AutoCl
                 .filter(missing -> !missing.isEmpty())
                 .ifPresent(missing ->
                         log.warn("could not read some files for a snapshot user={} missing=\"{}\"", user, missing));
+        if (parts.limits().limitsSnapshots()) stored.limitSnapshots(user);
     }
 
     private void transfer(StoredCopy home, HomeLabel label) throws IOException, InterruptedException {

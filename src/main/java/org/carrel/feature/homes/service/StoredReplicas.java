@@ -18,6 +18,7 @@ import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.carrel.feature.homes.service.ReplicaService.HomeState;
 import org.carrel.feature.homes.service.ReplicaService.Replica;
@@ -233,6 +234,15 @@ final class StoredReplicas {
             } finally {
                 unlock(copy.user());
             }
+        }
+    }
+
+    /// Limits the space of the user's snapshots after a transfer. The caller must hold the lock from `tryLock`.
+    void limitSnapshots(Owner user) throws InterruptedException {
+        try {
+            files.limitSnapshots(user, ReplicaLimits.MAX_SNAPSHOT_BYTES, time.instant());
+        } catch (IOException failed) {
+            log.warn("could not limit the snapshots of a home directory user={} cause={}", user, failed.toString());
         }
     }
 
