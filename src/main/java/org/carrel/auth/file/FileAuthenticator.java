@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.zip.CRC32;
@@ -22,10 +21,6 @@ import org.carrel.domain.user.UserId;
 /// always selects the same decoy hash. Response times therefore do not reveal which users exist, even over many
 /// attempts and with mixed hash algorithms.
 public final class FileAuthenticator implements Authenticator {
-    /// Limits memory use during an attack, because each check typically takes 19 MiB and can take up to 256 MiB.
-    private static final int MAX_CONCURRENT_CHECKS =
-            Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4);
-
     private static final PasswordHash DEFAULT_DECOY = new PasswordHash(
             "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA");
 
@@ -34,7 +29,6 @@ public final class FileAuthenticator implements Authenticator {
     private final Function<String, Optional<UserId>> nameByAddress;
     private final UserDirectory directory;
     private final Predicate<UserId> confirmsOnly;
-    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS, true);
     private final byte[] salt = RandomBytes.next(16);
     private Decoys decoys = new Decoys(new UsersFileContent(Map.of(), List.of()), List.of());
 
@@ -65,12 +59,12 @@ public final class FileAuthenticator implements Authenticator {
     }
 
     @Override
-    public Verdict authenticate(Credentials credentials) throws InterruptedException {
+    public Verdict authenticate(Credentials credentials) {
         Optional<Entry> named = credentials.user().flatMap(this::entryOf);
         Optional<Entry> entry =
                 named.or(() -> nameByAddress.apply(credentials.name()).flatMap(this::entryOf));
         PasswordHash hash = entry.map(Entry::hash).orElseGet(() -> decoy(credentials.name()));
-        boolean matches = check(hash, credentials.password());
+        boolean matches = hash.matches(credentials.password());
         Optional<Account> current = entry.flatMap(it -> directory
                 .find(it.account().user())
                 .filter(now -> now.stamp().equals(it.account().stamp())));
@@ -85,15 +79,6 @@ public final class FileAuthenticator implements Authenticator {
 
     private Optional<Entry> entryOf(UserId user) {
         return usersFile.entry(user).or(() -> fallback.apply(user));
-    }
-
-    private boolean check(PasswordHash hash, String password) throws InterruptedException {
-        permits.acquire();
-        try {
-            return hash.matches(password);
-        } finally {
-            permits.release();
-        }
     }
 
     private synchronized PasswordHash decoy(String unknown) {

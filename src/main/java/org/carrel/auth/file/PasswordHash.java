@@ -15,6 +15,7 @@ import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 
 /// A stored password hash. Checking a password is deliberately expensive: it takes about 50 ms and up to 256 MiB.
+/// The methods that create or check a hash wait for one of the [HashingThreads].
 /// @param text `$argon2id$v=19$m=<KiB>,t=<passes>,p=<lanes>$<salt>$<hash>` (PHC string format, Base64 without padding),
 ///     or `$2y$<cost>$…` as written by `htpasswd -B`
 public record PasswordHash(String text) {
@@ -94,7 +95,9 @@ public record PasswordHash(String text) {
 
     public boolean matches(String password) {
         Matcher argon = ARGON.matcher(text);
-        if (!argon.matches()) return OpenBSDBCrypt.checkPassword(text, password.getBytes(StandardCharsets.UTF_8));
+        if (!argon.matches())
+            return HashingThreads.compute(
+                    () -> OpenBSDBCrypt.checkPassword(text, password.getBytes(StandardCharsets.UTF_8)));
         Base64.Decoder base64 = Base64.getDecoder();
         byte[] expected = base64.decode(argon.group(5));
         byte[] found = argon(
@@ -113,16 +116,19 @@ public record PasswordHash(String text) {
     }
 
     private static byte[] argon(String password, byte[] salt, int memoryKib, int passes, int lanes, int length) {
-        Argon2BytesGenerator generator = new Argon2BytesGenerator();
-        generator.init(new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
-                .withVersion(Argon2Parameters.ARGON2_VERSION_13)
-                .withMemoryAsKB(memoryKib)
-                .withIterations(passes)
-                .withParallelism(lanes)
-                .withSalt(salt)
-                .build());
-        byte[] hash = new byte[length];
-        generator.generateBytes(password.getBytes(StandardCharsets.UTF_8), hash);
-        return hash;
+        return HashingThreads.compute(() -> {
+            Argon2BytesGenerator generator = new Argon2BytesGenerator();
+            generator.init(new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
+                    .withVersion(Argon2Parameters.ARGON2_VERSION_13)
+                    .withMemoryAsKB(memoryKib)
+                    .withIterations(passes)
+                    .withParallelism(lanes)
+                    .withSalt(salt)
+                    .withBlockPool(HashingThreads.memory())
+                    .build());
+            byte[] hash = new byte[length];
+            generator.generateBytes(password.getBytes(StandardCharsets.UTF_8), hash);
+            return hash;
+        });
     }
 }

@@ -155,6 +155,10 @@ public final class UserInvitations {
                 Optional<Message> weak = PasswordHash.checkStrength(password, wanted.get());
                 if (weak.isPresent()) yield new Outcome.Refused(weak.get());
                 PasswordHash hash = PasswordHash.of(password);
+                // The hash may have waited behind other users, who may have used up the invitation meanwhile.
+                Status current = find(code);
+                if (current instanceof Status.Invalid) yield USED;
+                if (current instanceof Status.Full full) yield new Outcome.Refused(placesTaken(full.places()));
                 if (read.orElseThrow()[0].equals(STUDENT_TYPE)) yield acceptAsStudent(read.get(), hash);
                 yield toOutcome(
                         user.isPresent()
