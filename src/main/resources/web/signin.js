@@ -17,6 +17,7 @@ nameTab(t("signin.title"));
 const said = has(`signin.problem.${problem}`) ? t(`signin.problem.${problem}`, { provider, theirs: theirs && at(theirs), ours: ours && at(ours) }) : message;
 const alert = h("p", { class: problem === "signed-out" ? "alert good" : "alert", role: "alert", id: "alert", hidden: !said && !retryAfterSeconds }, said);
 const button = h("button.primary.whole", { type: "submit" }, t("signin.submit"));
+const waiting = h("p.signin-or", { role: "status", hidden: true });
 const password = field("password", "current-password", { type: "password" });
 const user = field("user", "username", { autocapitalize: "none", spellcheck: "false", value: typed });
 
@@ -33,6 +34,7 @@ main.append(
     password,
     h("input", { type: "hidden", name: "next", value: next + section }),
     button,
+    waiting,
     h("a.signin-link", { href: "/forgot-password" }, t("signin.forgot")),
   ),
 );
@@ -76,11 +78,19 @@ function reveal() {
   return show;
 }
 
-/** A second click while the first is under way would only count against the limit of attempts. */
+/** A second click would give up the place of the first in the queue. */
 function once(event) {
   if (button.getAttribute("aria-disabled") === "true") return event.preventDefault();
   button.setAttribute("aria-disabled", "true");
-  addEventListener("pageshow", () => button.removeAttribute("aria-disabled"));
+  const timer = setTimeout(() => {
+    waiting.hidden = false;
+    waiting.textContent = t("signin.queued");
+  }, 2000);
+  addEventListener("pageshow", () => {
+    clearTimeout(timer);
+    waiting.hidden = true;
+    button.removeAttribute("aria-disabled");
+  });
 }
 
 function hold(until) {

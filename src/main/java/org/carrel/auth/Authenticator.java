@@ -6,7 +6,7 @@ import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.UserId;
 
 /// A method of authenticating users by name and password. Carrel tries the authenticators in order. The first verdict
-/// other than `UnknownUser` applies.
+/// that decides the matter applies; `UnknownUser`, `WrongForAlias` and `Unreachable` do not.
 public interface Authenticator {
     /// Returns a one-word name for log messages.
     String name();
@@ -56,6 +56,10 @@ public interface Authenticator {
 
         /// This authenticator does not know the user, but another authenticator may.
         record UnknownUser() implements Verdict {}
+
+        /// The name is a user's email address, and the password is not that user's. Another authenticator may
+        /// know another person by this name.
+        record WrongForAlias() implements Verdict {}
 
         /// The credentials cannot be checked at the moment. Another authenticator may still know the user.
         /// @param reason the reason, for the log

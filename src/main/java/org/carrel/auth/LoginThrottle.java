@@ -11,11 +11,12 @@ import java.util.Optional;
 import org.carrel.base.http.ClientNetwork;
 import org.carrel.domain.user.UserId;
 
-/// Slows down password guessing. Each user and each address has some free attempts, after which every attempt doubles
-/// the delay. The delay is capped at one minute, so that an attacker cannot lock a user out for long. Counters reset
-/// after 15 minutes without an attempt.
+/// Slows down password guessing. Each user and each address may have some wrong passwords, after which every wrong
+/// password doubles the delay. The delay is capped at one minute, so that an attacker cannot lock a user out for
+/// long. Counters reset after 15 minutes without a wrong password.
 ///
-/// An attempt is counted when it starts, so that concurrent attempts cannot bypass the limit.
+/// A password counts only after it has been checked. [SignInQueue] keeps concurrent checks within the limits.
+/// Every `user` parameter is the name as typed.
 final class LoginThrottle {
     static final int FREE_PER_USER = 5;
     static final int FREE_PER_ADDRESS = 20;
@@ -24,71 +25,69 @@ final class LoginThrottle {
     static final int MAX_KEYS = 20_000;
 
     private final InstantSource clock;
-    private final Map<String, Attempts> attempts = new LinkedHashMap<>(64, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Attempts> eldest) {
-            return size() > MAX_KEYS;
-        }
-    };
+    private final Counters users = new Counters(FREE_PER_USER);
+    private final Counters addresses = new Counters(FREE_PER_ADDRESS);
+    /// Each name's share of an address's count. These counters delay nobody.
+    private final Counters shares = new Counters(Integer.MAX_VALUE);
 
-    /// @param notBefore the earliest time of the next attempt
-    private record Attempts(int count, Instant last, Instant notBefore) {}
+    /// @param notBefore the earliest time of the next check
+    private record Failures(int count, Instant last, Instant notBefore) {}
 
     LoginThrottle(InstantSource clock) {
         this.clock = clock;
     }
 
-    /// Counts an attempt if it is allowed.
-    /// @param user the name as typed, which is compared case-insensitively
-    /// @return how long the caller must wait, or empty if the attempt may proceed
-    synchronized Optional<Duration> attempt(String user, InetAddress address) {
+    /// Returns how long the caller must wait, or empty if the password may be checked.
+    synchronized Optional<Duration> remainingWait(String user, InetAddress address) {
         Instant now = clock.instant();
-        String byUser = byUser(user);
-        String byAddress = byAddress(address);
-        Duration wait = longer(remainingWait(byUser, now), remainingWait(byAddress, now));
-        if (wait.isPositive()) return Optional.of(wait);
-        count(byUser, FREE_PER_USER, now);
-        count(byAddress, FREE_PER_ADDRESS, now);
-        return Optional.empty();
+        Instant byUser = users.get(userKey(user), now).notBefore();
+        Instant byAddress = addresses.get(ClientNetwork.of(address), now).notBefore();
+        return Optional.of(Duration.between(now, byUser.isAfter(byAddress) ? byUser : byAddress))
+                .filter(Duration::isPositive);
     }
 
-    /// Records a successful sign-in, which resets the user's counter and refunds one attempt to the address.
-    synchronized void succeeded(String user, InetAddress address) {
-        attempts.remove(byUser(user));
-        refund(byAddress(address));
+    /// Returns how many checks from the address may run at once. Even if all of them fail, none has skipped a
+    /// delay.
+    synchronized int allowedChecks(InetAddress address) {
+        Failures failures = addresses.get(ClientNetwork.of(address), clock.instant());
+        return Math.max(1, FREE_PER_ADDRESS - failures.count());
     }
 
-    /// Refunds one attempt after a sign-in with an address from a class list. The counter is not reset, because
-    /// another person may use the same address as a name at an identity provider.
-    synchronized void succeededWithAlias(String alias, InetAddress address) {
-        refund(byUser(alias));
-        refund(byAddress(address));
+    /// Returns whether wrong passwords for this name count against the address.
+    synchronized boolean hasFailed(String user, InetAddress address) {
+        return shares.get(shareKey(user, address), clock.instant()).count() > 0;
     }
 
-    private void refund(String key) {
-        attempts.computeIfPresent(key, (_, it) -> new Attempts(Math.max(0, it.count() - 1), it.last(), it.last()));
+    /// Records a wrong password.
+    synchronized void failed(String user, InetAddress address) {
+        Instant now = clock.instant();
+        users.add(userKey(user), now);
+        addresses.add(ClientNetwork.of(address), now);
+        shares.add(shareKey(user, address), now);
     }
 
-    private static String byAddress(InetAddress address) {
-        return "from " + ClientNetwork.of(address);
+    synchronized void resetUser(String user) {
+        users.remove(userKey(user));
     }
 
-    private static String byUser(String name) {
+    /// Takes the wrong passwords for a name off the address's count, after the right password has come from the
+    /// same address. They were typing errors, and an attacker gains nothing by guessing a known password.
+    synchronized void forgive(String user, InetAddress address) {
+        String key = shareKey(user, address);
+        addresses.subtract(
+                ClientNetwork.of(address), shares.get(key, clock.instant()).count());
+        shares.remove(key);
+    }
+
+    /// Returns the same key for all spellings of a name.
+    static String userKey(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
-        return "user " + UserId.ofTyped(lower).map(UserId::value).orElse(lower);
+        return UserId.ofTyped(lower).map(UserId::value).orElse(lower);
     }
 
-    private Duration remainingWait(String key, Instant now) {
-        Attempts found = attempts.get(key);
-        return found == null ? Duration.ZERO : Duration.between(now, found.notBefore());
-    }
-
-    private void count(String key, int free, Instant now) {
-        Attempts before = attempts.get(key);
-        boolean forgotten = before == null || before.last().plus(RESET_AFTER).isBefore(now);
-        int count = before == null || forgotten ? 1 : before.count() + 1;
-        Duration wait = count < free ? Duration.ZERO : waitAfter(count - free);
-        attempts.put(key, new Attempts(count, now, now.plus(wait)));
+    /// Keeps the exact spelling, because an identity provider may take two spellings for two people.
+    private static String shareKey(String user, InetAddress address) {
+        return ClientNetwork.of(address) + " " + user;
     }
 
     /// Returns the delay, which starts at 1 second and doubles up to 60 seconds.
@@ -97,7 +96,38 @@ final class LoginThrottle {
         return Duration.ofSeconds(Math.min(seconds, MAX_WAIT.toSeconds()));
     }
 
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) >= 0 ? one : other;
+    /// Counts the wrong passwords for the `MAX_KEYS` keys that were used last.
+    private static final class Counters {
+        private final int free;
+        private final Map<String, Failures> byKey = new LinkedHashMap<>(64, 0.75f, true) {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<String, Failures> eldest) {
+                return size() > MAX_KEYS;
+            }
+        };
+
+        Counters(int free) {
+            this.free = free;
+        }
+
+        Failures get(String key, Instant now) {
+            Failures found = byKey.get(key);
+            return found == null || found.last().plus(RESET_AFTER).isBefore(now) ? new Failures(0, now, now) : found;
+        }
+
+        void add(String key, Instant now) {
+            int count = get(key, now).count() + 1;
+            Duration wait = count < free ? Duration.ZERO : waitAfter(count - free);
+            byKey.put(key, new Failures(count, now, now.plus(wait)));
+        }
+
+        void subtract(String key, int count) {
+            byKey.computeIfPresent(
+                    key, (_, it) -> new Failures(Math.max(0, it.count() - count), it.last(), it.notBefore()));
+        }
+
+        void remove(String key) {
+            byKey.remove(key);
+        }
     }
 }

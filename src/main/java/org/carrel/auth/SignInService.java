@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.carrel.auth.Authenticator.Credentials;
 import org.carrel.auth.Authenticator.Restriction;
@@ -14,6 +15,7 @@ import org.carrel.auth.Enrolments.Enrolled;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
+import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.UserId;
@@ -21,17 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Signs users in by trying each authenticator in order, and throttles password guessing. The methods block, so call
-/// them only on virtual threads.
+/// them only on virtual threads. A password can wait for minutes in the [SignInQueue].
 public final class SignInService {
     private static final Logger LOG = LoggerFactory.getLogger(SignInService.class);
     private static final int MAX_NAME_LENGTH = 256;
     private static final int MAX_PASSWORD_LENGTH = 1024;
-    private static final int MAX_WAITING = 64;
-    /// The maximum number of sign-ins that may wait for identity providers. The other half of `MAX_WAITING` stays
-    /// free, so that a slow provider cannot block the users in the users file.
-    static final int MAX_WAITING_FOR_PROVIDERS = MAX_WAITING / 2;
-
-    private static final Duration BUSY_RETRY_DELAY = Duration.ofSeconds(2);
+    /// The maximum number of checks that may wait for identity providers. The other half of the running checks
+    /// stays free, so that a slow provider cannot block the users in the users file.
+    static final int MAX_WAITING_FOR_PROVIDERS = SignInQueue.MAX_RUNNING / 2;
+    /// How long a further check waits for one of those checks to end. A provider that works responds in this time.
+    private static final Duration PROVIDER_PERMIT_TIMEOUT = Duration.ofSeconds(2);
 
     private final List<Authenticator> authenticators;
     private final LoginThrottle loginThrottle;
@@ -39,8 +40,8 @@ public final class SignInService {
     private final UserDirectory userDirectory;
     private final Consumer<UserId> onSignIn;
     private final Audit audit;
-    private final Semaphore permits = new Semaphore(MAX_WAITING);
-    private final Semaphore providerPermits = new Semaphore(MAX_WAITING_FOR_PROVIDERS);
+    private final SignInQueue queue;
+    private final Semaphore providerPermits = new Semaphore(MAX_WAITING_FOR_PROVIDERS, true);
 
     /// @param enrolments registers the users whom an identity provider has authenticated
     /// @param userDirectory contains the users of all authenticators
@@ -57,6 +58,7 @@ public final class SignInService {
         this.userDirectory = userDirectory;
         this.onSignIn = onSignIn;
         this.audit = audit;
+        queue = new SignInQueue(loginThrottle, SignInQueue.MAX_WAITING, SignInQueue.TIMEOUT);
     }
 
     public sealed interface Outcome {
@@ -82,10 +84,10 @@ public final class SignInService {
         /// The user is unknown or the password is wrong. The two cases are deliberately indistinguishable.
         record InvalidCredentials() implements Outcome {}
 
-        /// There have been too many attempts, so the password was not checked.
+        /// There have been too many wrong passwords, so the password was not checked.
         record Throttled(Duration remaining) implements Outcome {}
 
-        /// Too many sign-ins are in progress.
+        /// The password was not checked, because the queue was full, the wait was too long or the client left.
         record Busy(Duration retryAfter) implements Outcome {}
 
         /// The password is correct, but the identity provider currently blocks the account or the password.
@@ -102,9 +104,9 @@ public final class SignInService {
 
     /// Checks a user name and password, and records the attempt in the audit log.
     /// @param enteredName the user name as entered, in any case and possibly with surrounding whitespace
-    public Outcome attempt(String enteredName, String password, RequestHead request) throws InterruptedException {
+    public Outcome attempt(String enteredName, String password, Request request) throws InterruptedException {
         String name = enteredName.strip();
-        Outcome outcome = attempt(name, password, request.remote());
+        Outcome outcome = check(name, password, request);
         // An unknown name is not recorded, because it may be a password that was typed into the wrong field.
         String who = outcome instanceof Outcome.Success(var account)
                 ? account.user().value()
@@ -112,7 +114,7 @@ public final class SignInService {
                         .filter(it -> userDirectory.find(it).isPresent())
                         .map(UserId::value)
                         .orElse("");
-        audit.note(Entry.of(EventType.SIGN_IN, who, outcome.word()).withRequest(request));
+        audit.note(Entry.of(EventType.SIGN_IN, who, outcome.word()).withRequest(request.head()));
         return outcome;
     }
 
@@ -145,44 +147,42 @@ public final class SignInService {
         audit.note(Entry.of(EventType.SIGN_IN, "", outcome.word()).withRequest(request));
     }
 
-    private Outcome attempt(String name, String password, InetAddress from) throws InterruptedException {
+    private Outcome check(String name, String password, Request request) throws InterruptedException {
         if (name.isEmpty()
                 || name.length() > MAX_NAME_LENGTH
                 || password.isEmpty()
                 || password.length() > MAX_PASSWORD_LENGTH) return new Outcome.InvalidCredentials();
-        Optional<Duration> wait = loginThrottle.attempt(name, from);
-        if (wait.isPresent()) {
+        InetAddress from = request.head().remote();
+        Outcome outcome =
+                queue.run(name, from, request::isAbandoned, () -> authenticate(new Credentials(name, password), from));
+        if (outcome instanceof Outcome.Throttled(var wait))
             LOG.warn(
                     "sign-in throttled user={} from={} wait_ms={}",
                     nameForLog(name),
                     from.getHostAddress(),
-                    wait.get().toMillis());
-            return new Outcome.Throttled(wait.get());
-        }
-        if (!permits.tryAcquire()) return new Outcome.Busy(BUSY_RETRY_DELAY);
-        try {
-            return authenticate(new Credentials(name, password), from);
-        } finally {
-            permits.release();
-        }
+                    wait.toMillis());
+        return outcome;
     }
 
     private Outcome authenticate(Credentials credentials, InetAddress from) throws InterruptedException {
         boolean anyUnreachable = false;
+        boolean isWrongForAlias = false;
         for (Authenticator authenticator : authenticators) {
-            switch (authenticateWith(authenticator, credentials)) {
+            Duration permitTimeout = anyUnreachable ? Duration.ZERO : PROVIDER_PERMIT_TIMEOUT;
+            switch (authenticateWith(authenticator, credentials, permitTimeout)) {
                 case Verdict.Authenticated(var account) -> {
-                    refundAttempt(account, credentials, from);
+                    forgiveFailures(account, credentials, from);
                     return completeSignIn(account, authenticator, from);
                 }
                 case Verdict.ConfirmsOnly(var account) -> {
-                    refundAttempt(account, credentials, from);
+                    forgiveFailures(account, credentials, from);
                     return new Outcome.ConfirmsOnly(account);
                 }
                 case Verdict.ExternallyAuthenticated(var claims) -> {
                     return switch (enrol(claims, Optional.empty())) {
                         case Enrolled.Accepted(var account) -> {
-                            loginThrottle.succeeded(credentials.name(), from);
+                            loginThrottle.resetUser(credentials.name());
+                            if (!isWrongForAlias) loginThrottle.forgive(credentials.name(), from);
                             yield completeSignIn(account, authenticator, from);
                         }
                         case Enrolled.Refused(var word, var reason) -> {
@@ -192,6 +192,7 @@ public final class SignInService {
                     };
                 }
                 case Verdict.Rejected(var reason) -> {
+                    loginThrottle.failed(credentials.name(), from);
                     logRefusal(credentials.name(), authenticator.name(), from, reason);
                     return new Outcome.InvalidCredentials();
                 }
@@ -203,18 +204,22 @@ public final class SignInService {
                     logRefusal(credentials.name(), authenticator.name(), from, reason);
                     anyUnreachable = true;
                 }
+                case Verdict.WrongForAlias() -> isWrongForAlias = true;
                 case Verdict.UnknownUser() -> {}
             }
         }
+        // An unreachable provider has checked nothing, but its outage must not allow free guesses for an alias.
+        if (isWrongForAlias || !anyUnreachable) loginThrottle.failed(credentials.name(), from);
         if (anyUnreachable) return new Outcome.Unreachable();
         LOG.warn(
                 "sign-in refused user={} from={} cause=unknown", nameForLog(credentials.name()), from.getHostAddress());
         return new Outcome.InvalidCredentials();
     }
 
-    private Verdict authenticateWith(Authenticator authenticator, Credentials credentials) throws InterruptedException {
+    private Verdict authenticateWith(Authenticator authenticator, Credentials credentials, Duration permitTimeout)
+            throws InterruptedException {
         if (!(authenticator instanceof PasswordProvider)) return authenticator.authenticate(credentials);
-        if (!providerPermits.tryAcquire())
+        if (!providerPermits.tryAcquire(permitTimeout.toNanos(), TimeUnit.NANOSECONDS))
             return new Verdict.Unreachable(
                     MAX_WAITING_FOR_PROVIDERS + " sign-ins are already waiting for identity providers");
         try {
@@ -233,9 +238,13 @@ public final class SignInService {
         }
     }
 
-    private void refundAttempt(Account local, Credentials credentials, InetAddress from) {
-        if (credentials.user().equals(Optional.of(local.user()))) loginThrottle.succeeded(credentials.name(), from);
-        else loginThrottle.succeededWithAlias(credentials.name(), from);
+    /// An alias is an email address from a class list. Another person may use the same address as a name at an
+    /// identity provider, so the earlier wrong passwords may have been guesses at that person's password.
+    private void forgiveFailures(Account local, Credentials credentials, InetAddress from) {
+        boolean isAlias = !credentials.user().equals(Optional.of(local.user()));
+        if (!isAlias) loginThrottle.resetUser(credentials.name());
+        if (!isAlias || authenticators.stream().noneMatch(PasswordProvider.class::isInstance))
+            loginThrottle.forgive(credentials.name(), from);
     }
 
     private Outcome completeSignIn(Account account, Authenticator authenticator, InetAddress from) {

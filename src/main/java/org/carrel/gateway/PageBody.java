@@ -72,6 +72,15 @@ final class PageBody extends BulkInputStream {
         change(() -> broken = true);
     }
 
+    boolean hasFailed() {
+        lock.lock();
+        try {
+            return broken;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void change(Runnable change) {
         lock.lock();
         try {

@@ -53,4 +53,9 @@ record PageRequest(
     public void recheckWith(BooleanSupplier isAllowed) {
         access.add(isAllowed);
     }
+
+    @Override
+    public boolean isAbandoned() {
+        return content.hasFailed();
+    }
 }

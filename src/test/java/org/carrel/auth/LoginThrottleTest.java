@@ -24,46 +24,57 @@ class LoginThrottleTest {
 
     @Test
     void a_user_has_five_attempts_and_then_waits() {
-        for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++)
-            assertThat(loginThrottle.attempt(ADA, here)).isEmpty();
-        assertThat(loginThrottle.attempt(ADA, here)).contains(Duration.ofSeconds(1));
+        for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++) fail(ADA, here);
+        assertThat(loginThrottle.remainingWait(ADA, here)).contains(Duration.ofSeconds(1));
         clock.advance(Duration.ofSeconds(1));
-        assertThat(loginThrottle.attempt(ADA, here)).isEmpty();
-        assertThat(loginThrottle.attempt(ADA, here)).contains(Duration.ofSeconds(2));
+        fail(ADA, here);
+        assertThat(loginThrottle.remainingWait(ADA, here)).contains(Duration.ofSeconds(2));
     }
 
     @Test
     void an_address_that_tries_many_names_waits_too() {
-        for (int i = 0; i < LoginThrottle.FREE_PER_ADDRESS; i++)
-            assertThat(loginThrottle.attempt("u" + i, here)).isEmpty();
-        assertThat(loginThrottle.attempt(ADA, here)).isPresent();
+        for (int i = 0; i < LoginThrottle.FREE_PER_ADDRESS; i++) fail("u" + i, here);
+        assertThat(loginThrottle.remainingWait(ADA, here)).isPresent();
     }
 
     @Test
     void an_ipv6_network_counts_as_one_address() throws UnknownHostException {
         for (int i = 0; i < LoginThrottle.FREE_PER_ADDRESS; i++)
-            loginThrottle.attempt("u" + i, InetAddress.getByName("2001:db8::" + Integer.toHexString(i)));
-        assertThat(loginThrottle.attempt(ADA, InetAddress.getByName("2001:db8::ffff")))
+            fail("u" + i, InetAddress.getByName("2001:db8::" + Integer.toHexString(i)));
+        assertThat(loginThrottle.remainingWait(ADA, InetAddress.getByName("2001:db8::ffff")))
                 .isPresent();
-        assertThat(loginThrottle.attempt(ADA, InetAddress.getByName("2001:db8:0:1::1")))
+        assertThat(loginThrottle.remainingWait(ADA, InetAddress.getByName("2001:db8:0:1::1")))
                 .isEmpty();
     }
 
     @Test
     void a_successful_sign_in_resets_the_count() {
-        for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++) loginThrottle.attempt(ADA, here);
-        loginThrottle.succeeded(ADA, here);
-        assertThat(loginThrottle.attempt(ADA, here)).isEmpty();
+        for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++) fail(ADA, here);
+        loginThrottle.resetUser(ADA);
+        assertThat(loginThrottle.remainingWait(ADA, here)).isEmpty();
     }
 
     @Test
-    void failures_expire_after_fifteen_minutes_without_attempts() {
+    void the_right_password_forgives_only_the_wrong_passwords_for_exactly_that_name() {
+        for (String name : new String[] {ADA, ADA, "Ada", "ben"}) fail(name, here);
+        loginThrottle.forgive(ADA, here);
+        loginThrottle.forgive(ADA, here);
+        assertThat(loginThrottle.allowedChecks(here)).isEqualTo(LoginThrottle.FREE_PER_ADDRESS - 2);
+    }
+
+    @Test
+    void failures_expire_after_fifteen_minutes_without_a_wrong_password() {
         for (int i = 0; i < 30; i++) {
-            loginThrottle.attempt(ADA, here);
+            fail(ADA, here);
             clock.advance(LoginThrottle.MAX_WAIT);
         }
         clock.advance(LoginThrottle.RESET_AFTER.plusSeconds(1));
-        for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++)
-            assertThat(loginThrottle.attempt(ADA, here)).isEmpty();
+        for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++) fail(ADA, here);
+    }
+
+    /// Records a wrong password, which the throttle must have allowed to be checked.
+    private void fail(String user, InetAddress from) {
+        assertThat(loginThrottle.remainingWait(user, from)).isEmpty();
+        loginThrottle.failed(user, from);
     }
 }

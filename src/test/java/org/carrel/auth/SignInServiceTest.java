@@ -45,6 +45,7 @@ class SignInServiceTest {
         public Verdict authenticate(Credentials credentials) {
             boolean isAlias =
                     credentials.name().equals(ALIAS) && credentials.password().equals("right");
+            if (!isAlias && credentials.name().equals(ALIAS)) return new Verdict.WrongForAlias();
             return isAlias || credentials.name().equals("admin")
                     ? new Verdict.Authenticated(ADMIN)
                     : new Verdict.UnknownUser();
@@ -110,6 +111,52 @@ class SignInServiceTest {
     }
 
     @Test
+    void a_class_at_one_address_is_not_throttled_for_typing_errors_that_it_corrects() throws Exception {
+        Authenticator everybody = new Authenticator() {
+            @Override
+            public String name() {
+                return "file";
+            }
+
+            @Override
+            public Verdict authenticate(Credentials credentials) {
+                return credentials.password().equals("right")
+                        ? new Verdict.Authenticated(new Account(new UserId(credentials.name()), Set.of(), "1"))
+                        : new Verdict.Rejected("wrong password");
+            }
+        };
+        SignInService service =
+                open(List.of(everybody), InstantSource.fixed(Instant.EPOCH)).signIn();
+        TestRequest request = TestRequest.post("/sign-in");
+        for (int n = 0; n < 2 * LoginThrottle.FREE_PER_ADDRESS; n++) {
+            assertThat(service.attempt("user" + n, "rigth", request)).isInstanceOf(Outcome.InvalidCredentials.class);
+            assertThat(service.attempt("user" + n, "right", request)).isInstanceOf(Outcome.Success.class);
+        }
+    }
+
+    @Test
+    void an_unreachable_directory_does_not_count_as_a_wrong_password() throws Exception {
+        SignInService service = withUnreachableDirectory();
+        for (int n = 0; n <= LoginThrottle.FREE_PER_ADDRESS; n++)
+            assertThat(service.attempt("ada", "any", TestRequest.post("/sign-in")))
+                    .isInstanceOf(Outcome.Unreachable.class);
+    }
+
+    @Test
+    void guesses_for_a_listed_address_count_while_a_directory_is_unreachable() throws Exception {
+        SignInService service = withUnreachableDirectory();
+        TestRequest request = TestRequest.post("/sign-in");
+        for (int n = 0; n < LoginThrottle.FREE_PER_USER; n++) service.attempt(ALIAS, "wrong", request);
+        assertThat(service.attempt(ALIAS, "wrong", request)).isInstanceOf(Outcome.Throttled.class);
+    }
+
+    private SignInService withUnreachableDirectory() throws Exception {
+        answers.countDown();
+        return open(List.of(new UsersFile(), new SlowDirectory("lab")), InstantSource.fixed(Instant.EPOCH))
+                .signIn();
+    }
+
+    @Test
     void slow_directories_do_not_block_sign_ins_from_the_users_file() throws Exception {
         List<Authenticator> ways = List.of(new UsersFile(), new SlowDirectory("lab"), new SlowDirectory("library"));
         Auth auth = open(ways, InstantSource.system());
@@ -121,7 +168,7 @@ class SignInServiceTest {
             people.add(Thread.ofVirtual().start(() -> turnedAway.add(signIn(auth, name, from))));
         }
         Await.until(
-                "the others are told so at once", () -> turnedAway.size() == SignInService.MAX_WAITING_FOR_PROVIDERS);
+                "the others have been refused", () -> turnedAway.size() == SignInService.MAX_WAITING_FOR_PROVIDERS);
         assertThat(signIn(auth, "admin", TestRequest.post("/sign-in"))).isEqualTo(new Outcome.Success(ADMIN));
         answers.countDown();
         for (Thread each : people) each.join();

@@ -70,7 +70,7 @@ public final class FileAuthenticator implements Authenticator {
                 .filter(now -> now.stamp().equals(it.account().stamp())));
         if (current.isEmpty()) return new Verdict.UnknownUser();
         // A lecturer chooses the address, which may be the name of another person at an identity provider.
-        if (!matches) return named.isPresent() ? new Verdict.Rejected("wrong password") : new Verdict.UnknownUser();
+        if (!matches) return named.isPresent() ? new Verdict.Rejected("wrong password") : new Verdict.WrongForAlias();
         Account account = current.get();
         return confirmsOnly.test(account.user())
                 ? new Verdict.ConfirmsOnly(account)

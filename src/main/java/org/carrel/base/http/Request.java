@@ -79,6 +79,11 @@ public interface Request {
     /// itself checks a cookie or a token again.
     default void recheckWith(BooleanSupplier isAllowed) {}
 
+    /// Returns whether the client has disconnected, so that nobody will receive the response.
+    default boolean isAbandoned() {
+        return false;
+    }
+
     /// Returns at most 1000 decoded query parameters. If a name is repeated, its first value is used.
     default Map<String, String> parameters() {
         Map<String, String> parameters = new LinkedHashMap<>();

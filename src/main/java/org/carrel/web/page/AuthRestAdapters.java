@@ -16,7 +16,6 @@ import org.carrel.auth.Tokens;
 import org.carrel.base.file.WriteFault;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
-import org.carrel.base.http.RequestHead;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.text.Message;
@@ -33,8 +32,8 @@ public final class AuthRestAdapters {
     private AuthRestAdapters() {}
 
     public static PasswordChecker passwords(Auth auth) {
-        return (String user, String password, RequestHead head) -> switch (auth.signIn()
-                .attempt(user, password, head)) {
+        return (String user, String password, Request request) -> switch (auth.signIn()
+                .attempt(user, password, request)) {
             case Outcome.Success(var account) -> new PasswordChecker.Checked.Correct(account.principal());
             case Outcome.ConfirmsOnly(var account) -> new PasswordChecker.Checked.ConfirmsOnly(account.principal());
             case Outcome.InvalidCredentials() -> new PasswordChecker.Checked.Incorrect();

@@ -113,7 +113,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
             return form(request, 400, "/", "", "form", "The sign-in form was incomplete or invalid; try again");
         String next = SafePath.orRoot(form.get().field("next"));
         String user = form.get().field("user");
-        return switch (auth.signIn().attempt(user, form.get().field("password"), request.head())) {
+        return switch (auth.signIn().attempt(user, form.get().field("password"), request)) {
             case Outcome.Success(var account) ->
                 withHeaders(PageWriter.redirect(303, next), auth.nextSignInCookie(account, request.head()));
             case Outcome.InvalidCredentials() ->

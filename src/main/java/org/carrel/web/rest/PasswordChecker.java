@@ -1,7 +1,7 @@
 package org.carrel.web.rest;
 
 import java.time.Duration;
-import org.carrel.base.http.RequestHead;
+import org.carrel.base.http.Request;
 import org.carrel.domain.user.Principal;
 
 /// Verifies a user name and password. The check is deliberately slow, and attempts are rate-limited per user and client
@@ -9,7 +9,7 @@ import org.carrel.domain.user.Principal;
 @FunctionalInterface
 public interface PasswordChecker {
     /// @param request identifies the request and the client address
-    Checked check(String user, String password, RequestHead request) throws InterruptedException;
+    Checked check(String user, String password, Request request) throws InterruptedException;
 
     sealed interface Checked {
         /// The password is correct.

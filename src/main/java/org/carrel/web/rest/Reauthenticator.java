@@ -49,7 +49,7 @@ public final class Reauthenticator {
     }
 
     Principal checkPassword(ApiCall apiCall, String user, String password) throws InterruptedException {
-        return switch (passwords.check(user, password, apiCall.head())) {
+        return switch (passwords.check(user, password, apiCall.request())) {
             case Checked.Correct(var principal) -> principal;
             case Checked.ConfirmsOnly(var principal) when isSignedInAs(apiCall, principal) -> principal;
             case Checked.ConfirmsOnly _ ->

@@ -78,7 +78,7 @@ class FileAuthenticatorTest extends AuthenticatorContract {
                 .isEqualTo(new Authenticator.Verdict.Authenticated(
                         node.registry.find(new UserId("zoe")).orElseThrow()));
         assertThat(authenticator.authenticate(new Credentials("zoe+r@uni.example", "wrong")))
-                .isEqualTo(new Authenticator.Verdict.UnknownUser());
+                .isEqualTo(new Authenticator.Verdict.WrongForAlias());
     }
 
     private static long nanos(Authenticator authenticator, String user) throws InterruptedException {

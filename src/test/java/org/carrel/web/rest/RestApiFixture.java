@@ -543,7 +543,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     }
 
     @Override
-    public Checked check(String user, String password, RequestHead asked) {
+    public Checked check(String user, String password, Request asked) {
         if (user.equals("mallory")) return new Checked.Throttled(Duration.ofSeconds(7));
         if (!password.equals("pw-" + user)) return new Checked.Incorrect();
         boolean admin = user.equals("admin");
