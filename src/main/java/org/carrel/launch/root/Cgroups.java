@@ -394,7 +394,9 @@ public final class Cgroups {
     }
 
     /// Moves a running process into its session's cgroups, if they exist.
-    void addProcess(SessionLeader leader, long pid) {
+    /// @return false if a cgroup refused the process
+    boolean addProcess(SessionLeader leader, long pid) {
+        boolean isMoved = true;
         for (Path group : groupsOf(leader.id()))
             try {
                 if (Files.isDirectory(group)) Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
@@ -404,7 +406,9 @@ public final class Cgroups {
                         leader.id(),
                         pid,
                         e.toString());
+                isMoved = false;
             }
+        return isMoved;
     }
 
     /// Kills all processes of a session at once, even if they are forking. If the session has no cgroup with a

@@ -53,6 +53,7 @@ public final class LocalProcessControl implements ProcessControl {
     private final OtherUsers otherUsers;
     private final UserFileDeleter removal;
     private final LocalUserFiles userFiles;
+    private final ProcessFinder finder;
     private final SessionSignals signals;
     private final SessionUsage usage;
     private final GroupDirectories groupDirectories;
@@ -81,8 +82,9 @@ public final class LocalProcessControl implements ProcessControl {
         this.otherUsers = new OtherUsers(directories, uids);
         this.ports = uids.map(all -> new PrivatePorts(directories, all));
         this.removal = new UserFileDeleter(apart);
-        this.signals = new SessionSignals(boot, this.cgroups);
-        this.usage = new SessionUsage(boot);
+        this.finder = new ProcessFinder(directories, new SessionUids(directories), boot);
+        this.signals = new SessionSignals(boot, this.cgroups, finder);
+        this.usage = new SessionUsage(boot, finder);
         this.rsessions = new RSessions(apart, self.uid(), boot);
         this.children = new ConnectionProcesses(directories, boot);
         Directories.create(directories.sessions(), apart);
@@ -145,7 +147,7 @@ public final class LocalProcessControl implements ProcessControl {
                 List<String> mounts = apart ? mountPrefix(job, sessionDirectory, account, home) : List.of();
                 otherUsers.exchangeNames(sessionDirectory, account, job.files());
                 Optional<PamSession> pam = pamSession(account.withHome(home));
-                return new Spawn(
+                SessionLeader leader = new Spawn(
                                 job,
                                 sessionDirectory,
                                 account.withHome(home),
@@ -155,6 +157,8 @@ public final class LocalProcessControl implements ProcessControl {
                                 enrollment,
                                 groupDirectories.gidsOf(job.folders()))
                         .run(boot);
+                if (apart) finder.recordCgroup(leader);
+                return leader;
             } catch (LaunchException | IOException | InterruptedException e) {
                 cgroups.remove(job.id());
                 sessionDirectory.deleteAllButLog(owner.uid(), removal);
@@ -385,8 +389,10 @@ public final class LocalProcessControl implements ProcessControl {
     public void onReady(SessionLeader identity) throws IOException {
         requireSessionProcess(identity);
         // A process that was forked from another session starts in that session's cgroup and must be moved.
-        for (ProcStat member : SessionProcesses.of(identity, boot))
-            if (!SessionProcesses.isInLeaderGroup(member, identity, true)) cgroups.addProcess(identity, member.pid());
+        for (ProcStat member : finder.members(identity)) {
+            if (SessionProcesses.isInLeaderGroup(member, identity, true)) continue;
+            if (!cgroups.addProcess(identity, member.pid())) finder.forgetCgroup(identity.id());
+        }
         if (apart && Proc.isAlive(identity, boot)) restorePriority(identity);
     }
 
@@ -395,7 +401,7 @@ public final class LocalProcessControl implements ProcessControl {
     private void restorePriority(SessionLeader identity) throws IOException {
         int nice = ownNice();
         NativeCalls.renice(identity.pid(), nice);
-        for (ProcStat member : SessionProcesses.of(identity, boot))
+        for (ProcStat member : finder.members(identity))
             if (member.session() == identity.pid() && member.nice() != nice) NativeCalls.renice(member.group(), nice);
     }
 
@@ -459,14 +465,19 @@ public final class LocalProcessControl implements ProcessControl {
     public void forget(SessionId id) throws IOException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
         if (!sessionDirectory.exists()) return;
-        for (SessionLeader running : scan())
-            if (running.id().equals(id)) throw new IOException("session " + id + " is still running");
+        if (isRunning(id)) throw new IOException("session " + id + " is still running");
         cgroups.remove(id);
         sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal);
         ports.ifPresent(PrivatePorts::update);
         // A visitor's uid must not be reused while anything of the session remains.
         userFiles.release(new Visitor(id.value()));
         sessionDirectory.delete();
+    }
+
+    /// A session's cgroup is recorded only after its start has finished, so reading the cgroup needs no lock.
+    private boolean isRunning(SessionId id) throws IOException {
+        if (finder.pidsInCgroup(id).filter(List::isEmpty).isPresent()) return false;
+        return scan().stream().anyMatch(running -> running.id().equals(id));
     }
 
     /// Returns whether a session could run under this uid. Every personal system account qualifies, even if the

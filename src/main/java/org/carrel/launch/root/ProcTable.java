@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.launch.protocol.SessionLeader;
 
-/// A cached snapshot of all processes, grouped by uid. All sessions share one scan of `/proc`, because a scan per
-/// session would take quadratic time. Use the snapshot only for measurements. To signal a process, use
-/// `SessionProcesses`, which reads current data. This class is thread-safe.
+/// A cached snapshot of all processes, grouped by uid. The sessions that `ProcessFinder` cannot find by their
+/// cgroups share one scan of `/proc`, because a scan per session would take quadratic time. Use the snapshot
+/// only for measurements. To signal a process, use `ProcessFinder`, which reads current data. This class is
+/// thread-safe.
 final class ProcTable {
     private final Duration validity;
     private final Map<Integer, List<Row>> rows = new HashMap<>();

@@ -26,6 +26,7 @@ import org.carrel.launch.protocol.ProcessSpec;
 /// |---|---|---|
 /// | `<dir>/` | launcher | 0711 / 0700 |
 /// | `<dir>/log`, `<dir>/exit`, `<dir>/written` | the unprivileged part of Carrel | 0600 |
+/// | `<dir>/.cgroup` | launcher | 0400 |
 /// | `<dir>/tmp/` | session's user | 0700 |
 /// | `<dir>/<file>` | session's user | 0400 |
 /// | `<run>/<id>/` | session's user, with the gateway's group | 2710 / 0700 |
@@ -53,6 +54,11 @@ public record SessionDirectory(Path directory, Path sockets) {
 
     Path tmp() {
         return directory.resolve("tmp");
+    }
+
+    /// See `ProcessFinder`. The name of a startup file cannot start with a dot.
+    Path cgroupFile() {
+        return directory.resolve(".cgroup");
     }
 
     /// @param owner the session's user
@@ -101,7 +107,7 @@ public record SessionDirectory(Path directory, Path sockets) {
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Deletes the session's files, but keeps the log and the exit status.
+    /// Deletes the session's files, but keeps the log, the exit status and the record of the cgroup.
     /// @param uid the uid of the session's user
     void deleteAllButLog(int uid, UserFileDeleter removal) throws IOException {
         if (!exists()) return;
@@ -110,13 +116,14 @@ public record SessionDirectory(Path directory, Path sockets) {
         // The empty `tmp` directory is kept until the final deletion, because its owner identifies the session's uid.
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList())
-                if (!ProcessSpec.RESERVED_FILES.contains(file.getFileName().toString())) Files.deleteIfExists(file);
+                if (!ProcessSpec.RESERVED_FILES.contains(file.getFileName().toString()) && !file.equals(cgroupFile()))
+                    Files.deleteIfExists(file);
         }
     }
 
     /// Deletes the remaining files and the directory. Call `deleteAllButLog` first.
     void delete() throws IOException {
-        for (Path path : List.of(tmp(), log(), exit(), written(), directory)) Files.deleteIfExists(path);
+        for (Path path : List.of(tmp(), log(), exit(), written(), cgroupFile(), directory)) Files.deleteIfExists(path);
     }
 
     /// Returns the session's uid, which is the owner of its `tmp` directory.

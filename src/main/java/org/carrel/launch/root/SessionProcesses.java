@@ -2,6 +2,7 @@ package org.carrel.launch.root;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
@@ -37,11 +38,16 @@ public final class SessionProcesses {
         }
     }
 
+    /// Reads every process of the machine. `ProcessFinder` avoids that where it can.
     public static List<ProcStat> of(SessionLeader leader, String bootNow) throws IOException {
+        return among(Proc.pids(), leader, bootNow);
+    }
+
+    static List<ProcStat> among(Collection<Long> pids, SessionLeader leader, String bootNow) {
         if (!leader.boot().equals(bootNow)) return List.of();
         boolean isLeaderAlive = Proc.isAlive(leader, bootNow);
         List<ProcStat> members = new ArrayList<>();
-        for (long pid : Proc.pids())
+        for (long pid : pids)
             Proc.stat(pid).filter(stat -> belongs(stat, leader, isLeaderAlive)).ifPresent(members::add);
         return members;
     }

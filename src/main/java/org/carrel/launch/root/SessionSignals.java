@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends signals to all processes of a session.
-record SessionSignals(String boot, Cgroups cgroups) {
+record SessionSignals(String boot, Cgroups cgroups, ProcessFinder finder) {
     private static final Logger log = LoggerFactory.getLogger(SessionSignals.class);
 
     /// The timeout for two waits that involve the session's wrapper shell (`Shim`). `send` waits for the wrapper to
@@ -49,10 +49,10 @@ record SessionSignals(String boot, Cgroups cgroups) {
     /// shell is running, the method therefore first waits briefly for the program to start.
     private void sendToMembers(SessionLeader leader, Signal signal) throws IOException {
         long deadline = System.nanoTime() + SHORT_WAIT.toNanos();
-        List<ProcStat> members = SessionProcesses.of(leader, boot);
+        List<ProcStat> members = finder.members(leader);
         while (members.size() == 1 && Proc.isAlive(leader, boot) && System.nanoTime() < deadline) {
             pause(PAUSE_MILLIS);
-            members = SessionProcesses.of(leader, boot);
+            members = finder.members(leader);
         }
         for (ProcStat member : members)
             // The shell cannot ignore SIGSTOP, and must keep running to record the exit status.
@@ -72,7 +72,7 @@ record SessionSignals(String boot, Cgroups cgroups) {
         OptionalLong allKilled = OptionalLong.empty();
         while (true) {
             Duration waited = since(firstKilled);
-            List<ProcStat> members = SessionProcesses.of(leader, boot);
+            List<ProcStat> members = finder.members(leader);
             if (members.isEmpty()) return;
             if (since(allKilled).compareTo(KILL_TIMEOUT) > 0) {
                 log.warn(

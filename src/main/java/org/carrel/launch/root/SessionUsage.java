@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Usage;
@@ -15,16 +16,20 @@ final class SessionUsage {
     private static final Duration SAMPLE_AGE = Duration.ofMillis(500);
 
     private final String boot;
+    private final ProcessFinder finder;
     private final ProcTable table = new ProcTable(SAMPLE_AGE);
     private final SessionMemoryCache memory = new SessionMemoryCache(Proc::memoryBytes, System::nanoTime);
     private final Map<SessionId, CpuClock> clocks = new ConcurrentHashMap<>();
 
-    SessionUsage(String boot) {
+    SessionUsage(String boot, ProcessFinder finder) {
         this.boot = boot;
+        this.finder = finder;
     }
 
     Usage of(SessionLeader leader) throws IOException {
-        List<ProcStat> members = table.members(leader, boot);
+        Optional<List<Long>> pids = finder.pidsInCgroup(leader);
+        List<ProcStat> members =
+                pids.isPresent() ? SessionProcesses.among(pids.get(), leader, boot) : table.members(leader, boot);
         long ticks = 0;
         for (ProcStat member : members) ticks += member.cpuTicks();
         long seen = clocks.computeIfAbsent(leader.id(), id -> new CpuClock()).update(ticks * Proc.NANOS_PER_TICK);

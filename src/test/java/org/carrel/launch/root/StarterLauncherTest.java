@@ -106,6 +106,23 @@ class StarterLauncherTest extends ProcessContract {
 
     @Test
     @Needs(Needs.Thing.CGROUPS)
+    void a_new_starter_measures_and_ends_a_session_by_its_recorded_cgroup() throws Exception {
+        withCgroups();
+        Handle handle = launch(shell("env -i setsid sleep 60 & exec sleep 60"));
+        SessionLeader leader = SessionLeader.of(handle);
+        Path cgroupFile = SessionDirectory.of(directories, leader.id()).cgroupFile();
+        withCgroups();
+        Await.until("all processes are counted", () -> launcher.usage(handle).processes() == 3);
+        assertThat(cgroupFile).content().contains(leader.id().value());
+        assertThatThrownBy(() -> launcher.forget(leader.id())).hasMessageContaining("is still running");
+        launcher.clean(leader.id(), handle);
+        assertThat(SessionProcesses.of(leader, Proc.bootId())).isEmpty();
+        launcher.forget(leader.id());
+        assertThat(launcher.directory(leader.id())).doesNotExist();
+    }
+
+    @Test
+    @Needs(Needs.Thing.CGROUPS)
     void the_cap_on_all_sessions_spares_a_session_within_its_guarantee() throws Exception {
         withCgroups().capSparesTheGuarantee();
     }
