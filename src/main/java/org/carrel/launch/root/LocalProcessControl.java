@@ -80,9 +80,10 @@ public final class LocalProcessControl implements ProcessControl {
         this.boot = Proc.bootId();
         this.names = names;
         this.otherUsers = new OtherUsers(directories, uids);
-        this.ports = uids.map(all -> new PrivatePorts(directories, all));
+        SessionUids sessionUids = new SessionUids(directories);
+        this.ports = uids.map(all -> new PrivatePorts(directories, all, sessionUids));
         this.removal = new UserFileDeleter(apart);
-        this.finder = new ProcessFinder(directories, new SessionUids(directories), boot);
+        this.finder = new ProcessFinder(directories, sessionUids, boot);
         this.signals = new SessionSignals(boot, this.cgroups, finder);
         this.usage = new SessionUsage(boot, finder);
         this.rsessions = new RSessions(apart, self.uid(), boot);

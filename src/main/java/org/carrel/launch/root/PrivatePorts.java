@@ -10,9 +10,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.carrel.base.file.AtomicFile;
-import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +26,7 @@ public final class PrivatePorts {
 
     private final Directories directories;
     private final Uids uids;
+    private final SessionUids sessions;
     private final PortRules rules;
     private final Path copy;
     private final AtomicLong nextCheckNanos = new AtomicLong(System.nanoTime());
@@ -36,9 +35,10 @@ public final class PrivatePorts {
     private boolean hasRemovedAbandoned;
     private boolean isFailing;
 
-    PrivatePorts(Directories directories, Uids uids) {
+    PrivatePorts(Directories directories, Uids uids, SessionUids sessions) {
         this.directories = directories;
         this.uids = uids;
+        this.sessions = sessions;
         this.rules = PortRules.of(directories.sessions());
         this.copy = directories.run().resolve(rules.fileName());
     }
@@ -80,17 +80,8 @@ public final class PrivatePorts {
         }
     }
 
-    /// A session has a socket directory from before its first process starts until after its last one is killed.
     private Set<Integer> sessionUids() throws IOException {
-        Set<Integer> found = new HashSet<>();
-        try (Stream<Path> sockets = Files.list(directories.run())) {
-            sockets.map(path -> path.getFileName().toString())
-                    .filter(SessionId::isWellFormed)
-                    .forEach(id -> SessionDirectory.of(directories, new SessionId(id))
-                            .uid()
-                            .ifPresent(found::add));
-        }
-        found.remove(0); // A directory that is still being created belongs to root.
+        Set<Integer> found = new HashSet<>(sessions.current().values());
         uids.all().forEach((owner, uid) -> {
             if (owner.is(Owner.Role.SERVICE)) found.remove(uid);
         });
