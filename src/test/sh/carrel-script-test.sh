@@ -178,6 +178,22 @@ cache_used() {
     "$home/carrel" up
     equal 1 "$(wc -l <"$box/trained" | tr -d ' ')"
 }
+command_uses_cache() {
+    case $("$home/carrel" sessions) in *SharedArchiveFile*) return 1 ;; esac
+    [ ! -e "$box/trained" ]
+    (umask 077 && "$home/carrel" build)
+    equal 644 "$(stat -c %a "$home/target/.aot-ties")"
+    expect "[-XX:SharedArchiveFile=$home/target/carrel.aot:$home/target/carrel.jsa]" "$home/carrel" sessions
+    case $("$home/carrel" --version) in *SharedArchiveFile*) return 1 ;; esac
+}
+command_ignores_outdated_cache() {
+    "$home/carrel" up
+    fake_jdk "$box/mine" 25.0.9
+    case $(CARREL_JAVA_HOME="$box/mine" "$home/carrel" sessions) in *SharedArchiveFile*) return 1 ;; esac
+    rm "$home/target/.aot-ties"
+    case $("$home/carrel" sessions) in *SharedArchiveFile*) return 1 ;; esac
+    equal 1 "$(trainings)"
+}
 starter_cache_used() { # root's alone
     [ "$(id -u)" -eq 0 ] || return 0
     rm -f "$box/starter-trained"
@@ -593,6 +609,8 @@ it 'words are passed on as they are' words
 it 'the class path is a fixed list of jars' class_path
 it 'servers and short commands get their own flags' server_flags
 it 'the start cache is made once and used' cache_used
+it 'a command uses the startup cache, but never creates it' command_uses_cache
+it 'a command ignores a cache that is outdated or belongs to another JVM' command_ignores_outdated_cache
 it 'the starter of root has a start cache of its own' starter_cache_used
 it 'the start cache is made again for another JVM' cache_other_jvm
 it 'inside session never builds, and leaves the pool command alone' inside_session

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.ProgramVersion;
 import org.carrel.base.zone.Tzdata;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
@@ -30,6 +31,11 @@ public final class Main {
     private Main() {}
 
     static void main(String[] args) throws IOException {
+        // The parser would first read the annotations of every command.
+        if (args.length == 1 && (args[0].equals("--version") || args[0].equals("-V"))) {
+            System.out.println("carrel " + ProgramVersion.current());
+            return;
+        }
         Tzdata.useIfNewer();
         // Otherwise, Netty's first buffer loads the Flight Recorder classes, which delays the first request.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
