@@ -49,7 +49,10 @@
   const page = { stays: false };
   addEventListener("beforeunload", (event) => page.stays && event.stopImmediatePropagation());
 
-  probeSharedScripts(document.currentScript?.dataset.probe);
+  const probe = document.currentScript?.dataset.probe;
+  const ownFiles = new URL("web/", base);
+  let files = ownFiles;
+  probeSharedScripts(probe);
   start().catch(() => host.remove());
 
   // A proxy, a certificate or a policy may block the editor's shared scripts. The cookie turns them off (ADR 101).
@@ -68,12 +71,15 @@
     state = await read("state");
     if (isEditor()) reportInput();
     if (state.kind === "rstudio") openLocalLinksAsPreviews();
-    words = await messages();
-    if (state.apiUrl) import(new URL("web/apidocs.js", base)).then((it) => it.showStableAddress(new URL("..", base).href, state.apiUrl, t("api-key"))).catch(() => {});
-    const { loadTemplates, translate } = await import(new URL("web/translate.js", base));
+    // Browsers cache this folder, if possible for all sessions (ADR 159).
+    const shared = probe ?? (new URL(state.portalUrl, base).origin === base.origin ? "/" : "");
+    if (state.filesVersion) files = new URL(`web/${state.filesVersion}/`, new URL(shared, base));
+    words = await withFallback(messages);
+    if (state.apiUrl) import(new URL("apidocs.js", files)).then((it) => it.showStableAddress(new URL("..", base).href, state.apiUrl, t("api-key"))).catch(() => {});
+    const { loadTemplates, translate } = await import(new URL("translate.js", files));
     const sentences = await loadTemplates(host.lang, state.onEngine ? ["said", "engine"] : ["said"]);
     inWords = (sentence) => translate(sentences, sentence, state.appTitle, state.user);
-    await styles();
+    await withFallback(styles);
     labConfig = document.getElementById("jupyter-config-data")?.textContent ?? "";
     host.toggleAttribute("data-editor", !!labConfig || ["vscode", "rstudio"].includes(state.kind));
     render();
@@ -87,8 +93,15 @@
     document.addEventListener("visibilitychange", sign);
     sign();
     setInterval(tick, 1000);
-    if (folder) import(new URL("web/editorfolder.js", base)).then((it) => it.openFolder(state.kind, folder, new URL("..", base))).catch(() => tell(t("no-folder", { folder })));
+    if (folder) import(new URL("editorfolder.js", files)).then((it) => it.openFolder(state.kind, folder, new URL("..", base))).catch(() => tell(t("no-folder", { folder })));
     await follow();
+  }
+
+  function withFallback(load) {
+    return load().catch(() => {
+      files = ownFiles;
+      return load();
+    });
   }
 
   function isEditor() {
@@ -176,7 +189,7 @@
   async function read(path) {
     const answer = await fetch(new URL(path, base), { headers: { Accept: "application/json", ...(path === "state" && { "X-Carrel-Expects": "401 404" }) } });
     if (statusOf(answer) >= 300) throw Object.assign(new Error("refused"), { status: statusOf(answer), answer });
-    const served = Date.parse(answer.headers.get("Date") ?? "");
+    const served = !path.href && Date.parse(answer.headers.get("Date") ?? ""); // A cached file's date is old.
     if (served && Math.abs(served - Date.now()) > 2000) skew = served - Date.now();
     return answer.json();
   }
@@ -188,10 +201,10 @@
 
   async function messages() {
     const wanted = [remembered("carrel.language"), ...navigator.languages];
-    const known = await read("web/messages/languages.json");
+    const known = await read(new URL("messages/languages.json", files));
     const language = wanted.map((tag) => tag?.split("-")[0]).find((tag) => tag in known) ?? Object.keys(known)[0];
     host.lang = language;
-    return read(`web/messages/${language}.json`);
+    return read(new URL(`messages/${language}.json`, files));
   }
 
   /** Waits for the style: a bar without it would stand in the way. */
@@ -203,7 +216,7 @@
   }
 
   function styled(file) {
-    const link = element("link", { rel: "stylesheet", href: new URL(file, base).href });
+    const link = element("link", { rel: "stylesheet", href: new URL(file, files).href });
     return new Promise((settle, fail) => {
       link.onload = settle;
       link.onerror = fail;
@@ -212,7 +225,7 @@
   }
 
   async function follow() {
-    const stream = await import(new URL("web/stream.js", base));
+    const stream = await import(new URL("stream.js", files));
     const leave = stream.follow(new URL("events", base), {
       state: (news) => (lost === "signed-out" ? look() : heard(news)), // An open stream needs no cookie.
       open: () => !isOver() && look(),
@@ -240,7 +253,7 @@
   /** When its user has signed in again, anywhere in this browser. */
   async function goOn() {
     awaited = true;
-    const { awaitSignIn } = await import(new URL("web/handover.js", base));
+    const { awaitSignIn } = await import(new URL("handover.js", files));
     const isOut = () => lost === "signed-out";
     const ask = async () => (FRAMED ? { user: (await read("handover")).user } : read("handover"));
     const noWay = () => {
@@ -360,13 +373,13 @@
   }
 
   async function askConsent() {
-    consent ??= Promise.all([import(new URL("web/joinrequest.js", base)), styled("share.css")]).then(([it]) => it.consentDialog({ root, t, post, element }));
+    consent ??= Promise.all([import(new URL("joinrequest.js", files)), styled("share.css")]).then(([it]) => it.consentDialog({ root, t, post, element }));
     (await consent).show(lost || silent() ? undefined : asker(), state.hasSecrets);
   }
 
   /** To all users, such as "Maintenance at 18:00". */
   async function notices() {
-    const told = await import(new URL("web/told.js", base));
+    const told = await import(new URL("told.js", files));
     told.tell(root, [...(state.notices ?? []), ...memoryNotice(), ...formerHomeNotice(), ...safeStartNotice()], host.lang, t("put-away"));
     host.hidden = !veiled() && quiet();
   }
@@ -455,7 +468,7 @@
 
   async function share() {
     try {
-      const [{ sharingDialog }] = await Promise.all([import(new URL("web/share.js", base)), styled("share.css")]);
+      const [{ sharingDialog }] = await Promise.all([import(new URL("share.js", files)), styled("share.css")]);
       const say = (key, values = {}) => (words[key] ?? key).replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
       dialog ??= sharingDialog({ say, post, element, timeOfDay, editsApart: editsApart() });
       root.append(dialog.node);
@@ -544,7 +557,7 @@
   }
 
   async function copyError({ target }) {
-    const { copyReport } = await import(new URL("web/report.js", base));
+    const { copyReport } = await import(new URL("report.js", files));
     if (await copyReport(state.appTitle, root.getElementById("why"))) target.textContent = t("copied");
   }
 

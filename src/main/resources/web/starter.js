@@ -7,5 +7,5 @@ export async function starter() {
 }
 
 export function isAtApp() {
-  return new URL(".", import.meta.url).pathname === "/web/" && location.pathname.startsWith("/app/");
+  return new URL(".", import.meta.url).pathname.startsWith("/web/") && location.pathname.startsWith("/app/");
 }

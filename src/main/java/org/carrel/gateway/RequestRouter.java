@@ -35,6 +35,8 @@ final class RequestRouter {
 
     private static final String API_PREFIX = "/api/";
     private static final String HEALTH_PREFIX = "/health/";
+    /// The folder of Carrel's own files among the shared scripts. The other folders are named after digests.
+    private static final String SHARED_FILES = "web/";
 
     private final EventLoopContext loop;
     private final GatewayContext parts;
@@ -105,7 +107,10 @@ final class RequestRouter {
                         asked -> parts.pages.serviceResource(asked, beside));
             case Destination.InSession in -> session(client, request, in);
             case Destination.OfService service -> service(client, request, service);
-            case Destination.SharedScript(String path) -> new SharedScripts(parts).route(client, request, path);
+            case Destination.SharedScript(String path) ->
+                path.startsWith(SHARED_FILES)
+                        ? sharedFile(client, request, path.substring(SHARED_FILES.length()))
+                        : new SharedScripts(parts).route(client, request, path);
             case Destination.AtFront front -> tunnels.route(client, request, front.name());
             case Destination.Redirect(int status, String location) ->
                 new RoutingDecision.Reply(Answer.redirect(status, location));
@@ -153,6 +158,19 @@ final class RequestRouter {
         PathRules.checkStrict(request.path());
         return new RoutingDecision.Page(
                 client.head(request, loop.nextId()), client.identifyOrReject(request, origin), handler);
+    }
+
+    /// Serves a file of the toolbar. It needs no grant, because it is public and does not come from a session.
+    private RoutingDecision sharedFile(ClientIdentity client, RawRequest request, String path)
+            throws BadMessageException {
+        if (!request.isMethod("GET") && !request.isMethod("HEAD"))
+            throw new BadMessageException(405, "this HTTP method is not supported");
+        refuseServiceWorker(request);
+        PathRules.checkStrict(request.path());
+        return new RoutingDecision.Page(
+                client.head(request, loop.nextId()),
+                new Identity.Nobody(),
+                asked -> parts.pages.sharedFile(asked, path));
     }
 
     private RoutingDecision session(ClientIdentity client, RawRequest request, Destination.InSession place) {

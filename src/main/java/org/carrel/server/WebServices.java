@@ -11,6 +11,7 @@ import org.carrel.base.http.Routes;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.cluster.History;
 import org.carrel.cluster.Members;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.server.metrics.CountingStarts;
 import org.carrel.server.metrics.OpsHandler;
 import org.carrel.session.Starts;
@@ -78,8 +79,13 @@ public final class WebServices {
         history = new History(cluster.views, cluster.nodes);
         banners = Banners.combine(
                 node.extensions.find(Banners.class).orElse(Banners.NONE), node.extensions.all(Banners.Personal.class));
-        PageWriter writer =
-                new PageWriter(node.apps::addresses, node.apps.configured, banners, node.apps::hasEngines, tabs);
+        PageWriter writer = new PageWriter(
+                node.apps::addresses,
+                node.apps.configured,
+                banners,
+                node.apps::hasEngines,
+                () -> MinimumVersion.V0_18.isMissedByAGateway(cluster.views.current()),
+                tabs);
         responses = new PageResponses(writer, node.users.auth.csrf(), node.users.statuses);
         links = new PortalLinks(
                 node.apps::addresses,

@@ -101,6 +101,14 @@ class SharedScriptsTest {
     }
 
     @Test
+    void the_toolbars_files_need_no_grant_but_cannot_become_a_service_worker() throws Exception {
+        String get = "GET /.carrel/scripts/web/1/a.js HTTP/1.1\r\nHost: carrel-scripts." + DOMAIN + "\r\n";
+        assertThat(client.exchange(get + "\r\n").body()).isEqualTo("shared 1/a.js\n");
+        assertThat(client.exchange(get + "Service-Worker: script\r\n\r\n").status())
+                .isEqualTo(403);
+    }
+
+    @Test
     void a_script_that_the_app_has_compressed_is_shared_unchanged() throws Exception {
         extraHeaders = "Content-Encoding: gzip\r\n";
         String address = location(request(DOMAIN, ADA_SESSION));

@@ -127,7 +127,7 @@ class BundlesTest {
         for (String script : scripts()) {
             String source = WebFiles.read(script);
             for (String key : findAll(LITERAL, source))
-                if (sections.contains(section(key)) && !key.endsWith(".css") && !isKey(key)) missing.add(key);
+                if (sections.contains(section(key)) && !key.matches(".*\\.(css|js)") && !isKey(key)) missing.add(key);
             for (String start : findAll(PATTERN, source))
                 if (sections.contains(section(start))
                         && english.keySet().stream().noneMatch(it -> it.startsWith(start))) missing.add(start + "…");

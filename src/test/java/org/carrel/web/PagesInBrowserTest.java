@@ -127,7 +127,7 @@ class PagesInBrowserTest {
             // Pages load some scripts lazily, and a test may have navigated away by then.
             boolean late = it.url().contains("said.js") || it.url().endsWith("/translate.js");
 
-            boolean left = it.url().contains(".js") && "net::ERR_ABORTED".equals(it.failure());
+            boolean left = it.url().matches(".*(\\.js|/\\.carrel/web/).*") && "net::ERR_ABORTED".equals(it.failure());
             if (it.url().contains("/web/") && !late && !left) console.add("not loaded: " + it.url());
         });
     }

@@ -19,6 +19,12 @@ public interface Pages {
     Answer serviceResource(Request request, Destination.ServiceResource destination)
             throws IOException, InterruptedException;
 
+    /// Serves one of the toolbar's files at the address that all sessions share (ADR 159).
+    /// @param path the path below `web/`
+    default Answer sharedFile(Request request, String path) {
+        return Answer.empty(404);
+    }
+
     /// Responds to a request that cannot be forwarded to its session. A navigation gets a page that explains the
     /// problem, a fetch gets problem+json, and a WebSocket upgrade gets only a status.
     Answer proxyError(Request request, Destination.InSession destination, ProxyFailure failure)

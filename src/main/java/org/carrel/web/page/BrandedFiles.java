@@ -5,36 +5,97 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.carrel.base.Digests;
 import org.carrel.base.http.Answer;
+import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
 import org.carrel.config.catalog.LiveBranding;
 import org.carrel.domain.portal.AccentColor;
 import org.carrel.domain.portal.AccentColor.Shades;
+import org.carrel.domain.portal.Branding;
 
 /// Serves the static web files, and applies the organization's branding to the files that it affects. The branding
 /// consists of an accent color, a logo and a list of languages. The logo is also the favicon.
+///
+/// Each file is also available as `VERSION/NAME`, which browsers cache for a year (ADR 159).
 final class BrandedFiles {
     static final String LOGO = "logo";
+    private static final String FAVICON = "favicon.svg";
     private static final String LANGUAGES = "messages/languages.json";
+    private static final int VERSION_BYTES = 8;
+    private static final Pattern VERSIONED = Pattern.compile("([0-9a-f]{16})/(.+)");
 
     private final StaticFiles files;
     private final LiveBranding liveBranding;
+    private final BooleanSupplier hasOlderGateway;
 
-    BrandedFiles(StaticFiles files, LiveBranding liveBranding) {
+    /// @param hasOlderGateway whether a request may reach a gateway that does not know addresses with a version
+    BrandedFiles(StaticFiles files, LiveBranding liveBranding, BooleanSupplier hasOlderGateway) {
         this.files = files;
         this.liveBranding = liveBranding;
+        this.hasOlderGateway = hasOlderGateway;
     }
 
-    /// @param name a path relative to `web/`
-    Optional<Answer.Whole> serve(RequestHead head, String name) {
+    /// Returns the folder below `web/` from which pages load their files, or empty if they must use `web/` itself.
+    Optional<String> version() {
+        return hasOlderGateway.getAsBoolean() ? Optional.empty() : Optional.of(versionOf(liveBranding.branding()));
+    }
+
+    /// The version covers everything that decides the content of a file, except the logo's file.
+    private String versionOf(Branding branding) {
+        String inputs = files.digest()
+                + branding.accent().map(BrandedFiles::cssRule).orElse("")
+                + branding.languages()
+                + branding.logo().isPresent();
+        return HexFormat.of().formatHex(Digests.sha256(inputs), 0, VERSION_BYTES);
+    }
+
+    /// A request for another version gets this node's file, which the browser must revalidate. This happens during
+    /// a rolling upgrade, and in a page that was opened before an upgrade.
+    /// @param path a path relative to `web/`, with or without a version
+    Optional<Answer.Whole> serve(RequestHead head, String path) {
+        Matcher versioned = VERSIONED.matcher(path);
+        if (!versioned.matches()) return serveByName(head, path);
+        String name = versioned.group(2);
+        Branding branding = liveBranding.branding();
+        Optional<Answer.Whole> answer = serveByName(head, name);
+        // An administrator can replace the logo's file at any time, or change the branding during this request.
+        boolean isImmutable = versioned.group(1).equals(versionOf(branding))
+                && !name.equals(LOGO)
+                && !(name.equals(FAVICON) && branding.logo().isPresent())
+                && branding.equals(liveBranding.branding());
+        return isImmutable
+                ? answer.map(it -> replaceHeader(it, "Cache-Control", "private, max-age=31536000, immutable"))
+                : answer;
+    }
+
+    /// Serves a script, a style sheet or a message file to the toolbar of any session, whatever its web origin is.
+    Optional<Answer.Whole> serveToAnyOrigin(RequestHead head, String path) {
+        if (!path.endsWith(".js") && !path.endsWith(".css") && !path.endsWith(".json")) return Optional.empty();
+        return serve(head, path)
+                .map(it -> replaceHeader(it, "Cross-Origin-Resource-Policy", "cross-origin"))
+                .map(it -> it.with("Access-Control-Allow-Origin", "*"));
+    }
+
+    private static Answer.Whole replaceHeader(Answer.Whole answer, String name, String value) {
+        List<Header> others =
+                answer.headers().stream().filter(it -> !it.name().equals(name)).toList();
+        return new Answer.Whole(answer.status(), others, answer.body()).with(name, value);
+    }
+
+    private Optional<Answer.Whole> serveByName(RequestHead head, String name) {
         return switch (name) {
             case LOGO -> logo(head);
-            case "favicon.svg" -> logo(head).or(() -> files.serve(head, name));
+            case FAVICON -> logo(head).or(() -> files.serve(head, name));
             case "tokens.css" -> serveWithAccent(head, name, ":root");
             case "bar.css" -> serveWithAccent(head, name, ":host");
             case LANGUAGES ->

@@ -391,6 +391,7 @@ public interface PageFacts {
     /// @param onEngine whether the app runs on Kubernetes or Slurm
     /// @param apiUrl the stable address, if the session runs a published API
     /// @param usesFormerHome whether the viewer's own session runs on a node that no longer stores its files
+    /// @param filesVersion the folder below `web/` whose files browsers cache for a year
     record ToolbarState(
             String session,
             String app,
@@ -427,7 +428,8 @@ public interface PageFacts {
             boolean offersRestart,
             @Nullable String apiUrl,
             boolean usesFormerHome,
-            @Nullable MemoryGauge memory) {}
+            @Nullable MemoryGauge memory,
+            @Nullable String filesVersion) {}
 
     /// @param percent the share of an editor's memory limit that is in use
     record MemoryGauge(long percent, long limitBytes) {}

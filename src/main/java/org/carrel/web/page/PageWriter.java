@@ -37,14 +37,16 @@ public final class PageWriter {
     private final Tabs tabs;
 
     /// @param hasEngines whether pages must load the messages about Kubernetes and Slurm
+    /// @param hasOlderGateway whether the cluster has a gateway that serves web files only without a version
     public PageWriter(
             Supplier<Addresses> addresses,
             LiveBranding branding,
             Banners banners,
             BooleanSupplier hasEngines,
+            BooleanSupplier hasOlderGateway,
             Tabs tabs) {
         this.files = StaticFiles.load();
-        this.branded = new BrandedFiles(files, branding);
+        this.branded = new BrandedFiles(files, branding, hasOlderGateway);
         this.addresses = addresses;
         this.branding = branding;
         this.banners = banners;
@@ -112,7 +114,8 @@ public final class PageWriter {
             Map<String, String> placeholders) {
         String nonce = Base64.getEncoder().encodeToString(RandomBytes.next(16));
         String template = files.template(facts.page().page()).orElse(FALLBACK_TEMPLATE);
-        String html = template.replace("=\"/web/", "=\"" + web + "/").replace("{{web}}", web);
+        String folder = branded.version().map(version -> web + "/" + version).orElse(web);
+        String html = template.replace("=\"/web/", "=\"" + folder + "/").replace("{{web}}", folder);
         for (var placeholder : placeholders.entrySet())
             html = html.replace("{{" + placeholder.getKey() + "}}", placeholder.getValue());
         html = html.replace("{{lang}}", language(head))

@@ -110,6 +110,15 @@ public final class PortalPages implements Pages {
     }
 
     @Override
+    public Answer sharedFile(Request request, String path) {
+        return responses
+                .writer()
+                .files()
+                .serveToAnyOrigin(request.head(), path)
+                .orElseGet(() -> ProblemResponses.of(request.head(), 404, "resource not found"));
+    }
+
+    @Override
     public Answer proxyError(Request request, Destination.InSession destination, ProxyFailure failure)
             throws InterruptedException {
         return sessionPages.unavailable.answer(request, destination, failure);

@@ -55,10 +55,10 @@ public final class SessionPages {
         frames = new FramePages(responses, links, lookup, actions, auth, writer, visitorPages, handOver);
         unavailable = new SessionUnavailablePages(responses, links, lookup, endedPages, handOver, visitorPages, frames);
         Banners banners = responses.writer().banners();
-        ToolbarStateBuilder states = new ToolbarStateBuilder(links, lookup, actions, banners);
+        BrandedFiles files = responses.writer().files();
+        ToolbarStateBuilder states = new ToolbarStateBuilder(links, lookup, actions, banners, files);
         ToolbarSharingPages sharing = new ToolbarSharingPages(links, actions);
-        toolbar = new ToolbarPages(
-                lookup, actions, auth, banners, responses.writer().files(), handOver, states, sharing);
+        toolbar = new ToolbarPages(lookup, actions, auth, banners, files, handOver, states, sharing);
     }
 
     List<Routes.Row> routes() {

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.GZIPOutputStream;
 import org.carrel.base.Digests;
@@ -40,12 +42,14 @@ final class StaticFiles {
     /// The files by their path relative to `web/`.
     private final Map<String, WebFile> files;
     private final Map<String, String> templates;
+    private final String digest;
 
     private record WebFile(byte[] plain, Optional<byte[]> gzip, String type, String etag) {}
 
-    private StaticFiles(Map<String, WebFile> files, Map<String, String> templates) {
+    private StaticFiles(Map<String, WebFile> files, Map<String, String> templates, String digest) {
         this.files = Map.copyOf(files);
         this.templates = new ConcurrentHashMap<>(templates);
+        this.digest = digest;
     }
 
     static StaticFiles load() {
@@ -69,7 +73,18 @@ final class StaticFiles {
         } catch (IOException unreadable) {
             throw new UncheckedIOException("could not read Carrel's built-in web files", unreadable);
         }
-        return new StaticFiles(files, templates);
+        return new StaticFiles(files, templates, digestOf(files));
+    }
+
+    private static String digestOf(Map<String, WebFile> files) {
+        MessageDigest all = Digests.sha256();
+        new TreeMap<>(files).forEach((name, file) -> all.update((name + file.etag()).getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of().formatHex(all.digest());
+    }
+
+    /// Returns a digest of the names and contents of all files.
+    String digest() {
+        return digest;
     }
 
     void addScript(String page, String script) {
@@ -119,7 +134,7 @@ final class StaticFiles {
         List<Header> headers = new ArrayList<>();
         headers.add(new Header("Content-Type", file.type()));
         headers.add(new Header("ETag", file.etag()));
-        // Browsers revalidate on every use. This costs a 304 response, but an upgrade takes effect immediately.
+        // Browsers revalidate on every use, unless BrandedFiles finds the current version in the address.
         headers.add(new Header("Cache-Control", "no-cache"));
         headers.add(new Header("Vary", "Accept-Encoding"));
         headers.add(new Header("X-Content-Type-Options", "nosniff"));

@@ -120,8 +120,8 @@ record ToolbarPages(
         return routes.answer(request, path).orElseGet(() -> wrongMethod(request, routes.methodsOf(path)));
     }
 
-    /// Serves a static file. The toolbar loads its files from `/.carrel/`. Carrel's other pages on the same host
-    /// load theirs from `/.carrel/web/`.
+    /// Serves a static file. The toolbar's script is loaded from `/.carrel/`, and all other files from
+    /// `/.carrel/web/`.
     private Answer file(Request request, String path) {
         String name = path.substring(1);
         String below = name.startsWith(StaticFiles.ROOT) ? name.substring(StaticFiles.ROOT.length()) : name;

@@ -27,7 +27,8 @@ import org.carrel.web.rest.Banners;
 import org.carrel.web.rest.SessionMapper;
 
 /// Builds the state that is sent to a session's toolbar.
-record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, SessionActions actions, Banners banners) {
+record ToolbarStateBuilder(
+        PortalLinks links, SessionLookup lookup, SessionActions actions, Banners banners, BrandedFiles files) {
 
     /// @param viewer the user who is viewing the page
     String json(Session session, View view, RequestHead head, Owner viewer) {
@@ -101,7 +102,8 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, SessionActio
                         && view.sample(session.id()).filter(Sample::isOutdated).isPresent(),
                 lookup.catalog().apiPathOf(session).map(portal::concat).orElse(null),
                 own && session.state() instanceof SessionState.Ready && !actions.isCurrent(session),
-                verdict.flatMap(_ -> memoryGauge(session, view)).orElse(null));
+                verdict.flatMap(_ -> memoryGauge(session, view)).orElse(null),
+                files.version().orElse(null));
     }
 
     /// RStudio has its own gauge. Whole percentages keep small changes from causing an event.

@@ -473,6 +473,11 @@ public final class GatewayFixture implements AutoCloseable {
         }
 
         @Override
+        public Answer sharedFile(Request request, String path) {
+            return Answer.text(200, "shared " + path + "\n");
+        }
+
+        @Override
         public Answer serviceResource(Request request, Destination.ServiceResource place) {
             return Answer.text(200, "beside " + place.app() + place.path() + "\n");
         }

@@ -1,6 +1,7 @@
 package org.carrel.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.web.page.PortalPagesFixture.header;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,7 +24,9 @@ class BrandedFilesTest {
 
     private Optional<Logo> logo = Optional.empty();
 
-    private final BrandedFiles files = new BrandedFiles(StaticFiles.load(), new LiveBranding() {
+    private boolean hasOlderGateway;
+
+    private final LiveBranding live = new LiveBranding() {
         @Override
         public Branding branding() {
             return branding;
@@ -33,7 +36,65 @@ class BrandedFilesTest {
         public Optional<Logo> portalLogo() {
             return logo;
         }
-    });
+    };
+
+    private final BrandedFiles files = new BrandedFiles(StaticFiles.load(), live, () -> hasOlderGateway);
+
+    private String caching(String path) {
+        return header(files.serve(GET, path).orElseThrow(), "Cache-Control");
+    }
+
+    private String version() {
+        return files.version().orElseThrow();
+    }
+
+    @Test
+    void a_file_is_immutable_only_under_this_nodes_version() {
+        String other = "0123456789abcdef/";
+        for (String name : List.of("api.js", "tokens.css", "favicon.svg", "messages/languages.json")) {
+            assertThat(caching(version() + "/" + name)).contains("immutable");
+            assertThat(List.of(caching(name), caching(other + name))).containsOnly("no-cache");
+            assertThat(List.of(text(version() + "/" + name), text(other + name)))
+                    .containsOnly(text(name));
+        }
+        assertThat(files.serve(GET, version() + "/" + version() + "/api.js")).isEmpty();
+    }
+
+    @Test
+    void each_change_of_the_branding_that_affects_a_file_changes_the_version() {
+        for (Branding changed : List.of(
+                new Branding("Lab", Optional.empty(), AccentColor.of("#7a1f3d"), List.of(), ""),
+                new Branding("Lab", Optional.empty(), Optional.empty(), List.of("fr"), ""),
+                new Branding("Lab", Optional.of("/logo.svg"), Optional.empty(), List.of(), ""))) {
+            branding = Branding.DEFAULT;
+            String before = version();
+            branding = changed;
+            assertThat(caching(before + "/tokens.css")).isEqualTo("no-cache");
+        }
+    }
+
+    @Test
+    void the_logo_is_always_revalidated() {
+        branding = new Branding("Lab", Optional.of("/logo.svg"), Optional.empty(), List.of(), "");
+        logo = Optional.of(new Logo(Path.of("src/main/resources/web/logo.svg"), "image/svg+xml"));
+        assertThat(List.of(caching(version() + "/logo"), caching(version() + "/favicon.svg")))
+                .containsOnly("no-cache");
+    }
+
+    @Test
+    void pages_use_no_version_while_the_cluster_has_an_older_gateway() {
+        hasOlderGateway = true;
+        assertThat(files.version()).isEmpty();
+    }
+
+    @Test
+    void other_origins_can_read_scripts_but_not_images() {
+        Answer.Whole script =
+                files.serveToAnyOrigin(GET, version() + "/stream.js").orElseThrow();
+        assertThat(header(script, "Access-Control-Allow-Origin")).isEqualTo("*");
+        assertThat(header(script, "Cross-Origin-Resource-Policy")).isEqualTo("cross-origin");
+        assertThat(files.serveToAnyOrigin(GET, version() + "/favicon.svg")).isEmpty();
+    }
 
     private String text(String name) {
         return new String(files.serve(GET, name).orElseThrow().body(), StandardCharsets.UTF_8);

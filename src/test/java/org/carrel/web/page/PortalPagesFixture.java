@@ -166,7 +166,7 @@ public final class PortalPagesFixture implements AutoCloseable {
 
     private PortalPages createPages(LinkCompatibility compatibility) {
         PageResponses responses = new PageResponses(
-                new PageWriter(() -> addresses, () -> branding, notices, agent::hasEngineApps, tabs),
+                new PageWriter(() -> addresses, () -> branding, notices, agent::hasEngineApps, () -> false, tabs),
                 auth.csrf(),
                 agent.users.statuses);
         PortalLinks links = new PortalLinks(

@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
+import org.carrel.base.json.Json;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.EngineOptions;
@@ -86,6 +87,16 @@ class ToolbarPagesTest {
                 .contains("\"stopsAt\":\"2026-11-22T10:05:00Z\"")
                 .contains("\"appTitle\":\"Old Faithful\"")
                 .contains("\"portalUrl\":\"http://localhost:8080/\"");
+    }
+
+    @Test
+    void the_toolbar_and_the_portal_name_the_same_cached_folder() throws IOException {
+        String version = Json.readTree(ada.send(at("GET", "/.carrel/state").fetch()).body())
+                .path("filesVersion")
+                .asText();
+        assertThat(text(ada.visit("http://localhost:8080/"))).contains("src=\"/web/" + version + "/home.js\"");
+        Answer.Whole file = ada.send(at("GET", "/.carrel/web/" + version + "/bar.css").fetch());
+        assertThat(header(file, "Cache-Control")).contains("immutable");
     }
 
     @Test
