@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -229,8 +230,16 @@ class LargeListsTest {
         Tables.filter(page, "");
         selectAll();
         Tables.actOnSelected(page, "Stop");
+        List<String> changes = new ArrayList<>();
+        page.onRequest(request -> {
+            if (!request.method().equals("GET")) changes.add(request.method() + " " + request.url());
+        });
+        long start = System.nanoTime();
         page.click("dialog .danger");
         assertThat(page.getByText("No active sessions.").first()).isVisible();
+        System.out.println("stopped " + SESSIONS + " sessions with " + changes.size() + " requests in "
+                + (System.nanoTime() - start) / 1_000_000 + " ms");
+        assertThat(changes).as("the requests that stopped the sessions").hasSize(1);
     }
 
     private void checkHistory() {
