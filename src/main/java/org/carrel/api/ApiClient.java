@@ -154,7 +154,7 @@ public final class ApiClient {
         }
     }
 
-    private byte[] send(String method, String path, byte[] body, String accept) throws IOException {
+    byte[] send(String method, String path, byte[] body, String accept) throws IOException {
         boolean hasPassword = authorization.orElse("").startsWith("Basic ");
         Duration timeout = hasPassword ? PASSWORD_TIMEOUT : READ_TIMEOUT;
         return responseBody(HttpExchange.send(address, tls, method, path, headers(accept), body, timeout));

@@ -48,6 +48,10 @@ public final class ApiProtocol {
     /// returned.
     public static final String CONFIRMATION_HEADER = "X-Carrel-Confirmation";
     public static final String USERS = ROOT + "/users";
+    /// Applies one operation to many rows (ADR 156).
+    public static final String BATCH = ROOT + "/batch";
+    /// Like `BATCH`, for a client that sends an administrator's password instead of a token.
+    public static final String PASSWORD_BATCH = BATCH + "/with-password";
     /// The header in which a page sends its CSRF token.
     public static final String CSRF_HEADER = "X-Carrel-Token";
     public static final String PROBLEM_TYPE = "application/problem+json";

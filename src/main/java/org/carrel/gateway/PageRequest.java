@@ -58,4 +58,9 @@ record PageRequest(
     public boolean isAbandoned() {
         return content.hasFailed();
     }
+
+    @Override
+    public boolean isStillAllowed() {
+        return access.isAllowed();
+    }
 }

@@ -84,10 +84,20 @@ public interface Request {
         return false;
     }
 
-    /// Returns at most 1000 decoded query parameters. If a name is repeated, its first value is used.
+    /// Repeats the check of the credential, and the decisions that were passed to `recheckWith`. Call this method
+    /// only on the handler's thread, which also reads the feed of an `Answer.Events`.
+    default boolean isStillAllowed() {
+        return true;
+    }
+
     default Map<String, String> parameters() {
+        return parseQuery(head().query());
+    }
+
+    /// Returns at most 1000 decoded query parameters. If a name is repeated, its first value is used.
+    static Map<String, String> parseQuery(String query) {
         Map<String, String> parameters = new LinkedHashMap<>();
-        for (String pair : head().query().split("&")) {
+        for (String pair : query.split("&")) {
             if (pair.isEmpty() || parameters.size() == 1000) continue;
             int equals = pair.indexOf('=');
             String name = equals < 0 ? pair : pair.substring(0, equals);

@@ -3,13 +3,13 @@ package org.carrel.feature.users;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiProtocol;
+import org.carrel.api.BatchClient;
 import org.carrel.api.PasswordRequest;
 import org.carrel.base.json.Json;
 import org.carrel.cli.ApiCommand;
@@ -59,12 +59,16 @@ import picocli.CommandLine.Parameters;
         })
 public final class UserCommand extends CommandWithSubcommands {
     private static String path(String user) throws CommandException {
+        requireValid(user);
+        return ApiProtocol.USERS + "/" + user;
+    }
+
+    private static void requireValid(String user) throws CommandException {
         if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
             throw new CommandException(
                     ExitCode.USAGE,
                     "\"" + Formatting.clean(user) + "\" is not a valid user name. Use 1 to 64 characters"
                             + " (`a-z 0-9 _ . @ -`), starting with a letter or a digit.");
-        return ApiProtocol.USERS + "/" + user;
     }
 
     /// Reads a new password. On a terminal, the user must type the password twice. From a pipe, the password is
@@ -398,14 +402,14 @@ public final class UserCommand extends CommandWithSubcommands {
 
         @Override
         public Integer call() throws IOException, CommandException {
-            List<String> paths = new ArrayList<>();
-            for (String user : users) paths.add(path(user));
+            for (String user : users) requireValid(user);
             String names = String.join(", ", users);
             if (!yes && !environment().confirm("Remove " + names + "? Removed users can no longer sign in. [y/N] "))
                 throw new CommandException(
                         ExitCode.FAILED, "No users were removed. To skip the confirmation prompt, use --yes.");
             send(client -> {
-                for (String path : paths) client.delete(path);
+                new BatchClient(client, ApiProtocol.PASSWORD_BATCH, "DELETE", ApiProtocol.USERS + "/{}")
+                        .sendUntilFailure(users);
                 return users;
             });
             printResult(Map.of("removed", users), "Removed " + names + ".");

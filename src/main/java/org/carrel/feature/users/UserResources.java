@@ -62,6 +62,7 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
                         .fails(409, "a user with this name already exists, or the user cannot be added")
                         .handledBy(this::add),
                 changeRoute("groups", "setGroups", "Add a user to groups or remove the user from groups")
+                        .inBatches(1)
                         .requestBody(GroupsRequest.class)
                         .handledBy(call -> applyChange(call, this::changeGroups)),
                 changeRoute(
@@ -75,9 +76,11 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
                                 "disable",
                                 "disableUser",
                                 "Disable a user: the user can no longer sign in, but their app sessions keep running")
+                        .inBatches(1)
                         .handledBy(call ->
                                 applyChange(call, (user, _) -> users.service().disable(user))),
                 changeRoute("enable", "enableUser", "Enable a disabled user")
+                        .inBatches(1)
                         .handledBy(call ->
                                 applyChange(call, (user, _) -> users.service().enable(user))),
                 Route.post(USER_PATH + "/sign-out", "signOutUser", "Sign a user out of all browsers")
@@ -85,6 +88,7 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
                         .answersNoContent("the user was signed out of all browsers; their"
                                 + " tokens and running app sessions are not affected")
                         .fails(404, "the user does not exist")
+                        .inBatches(1)
                         .handledBy(this::signOut),
                 Route.post(
                                 USER_PATH + "/invitation",
@@ -116,6 +120,7 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
                         .answersNoContent("the user was removed and can no longer sign in")
                         .fails(404, "the user does not exist, or can only be changed in a users file")
                         .fails(409, "the user cannot be removed right now; the 'detail' field says why")
+                        .inBatches(1)
                         .handledBy(this::remove),
                 Route.post(
                                 OPEN_INVITATIONS,

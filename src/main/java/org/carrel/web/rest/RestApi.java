@@ -51,6 +51,7 @@ public final class RestApi implements Handler {
         this.users = users;
         this.reauthenticator = reauthenticator;
         List<Route> routes = new ArrayList<>(resourceRoutes);
+        routes.addAll(new BatchResources(new Router(resourceRoutes), this).routes());
         OpenApi document = new OpenApi(version, this::routes);
         routes.add(Route.get(ApiProtocol.OPENAPI, "openapi", "Get this OpenAPI document")
                 .requires(AccessRule.ANYONE)

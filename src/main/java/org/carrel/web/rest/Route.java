@@ -13,6 +13,7 @@ import org.carrel.domain.access.AccessRule;
 /// @param requestBody the record type of the JSON request body
 /// @param fileMediaType the media type of the request body, if the body is a file
 /// @param answers the possible responses, other than the errors that are common to all operations
+/// @param batchConcurrency how many rows of a batch run at the same time, or 0 if the operation has no batches
 public record Route(
         String method,
         PathTemplate path,
@@ -23,6 +24,7 @@ public record Route(
         Optional<Class<?>> requestBody,
         Optional<String> fileMediaType,
         List<Outcome> answers,
+        int batchConcurrency,
         Resource resource) {
 
     public Route {
@@ -120,6 +122,7 @@ public record Route(
         private Optional<String> fileMediaType = Optional.empty();
         private final List<Parameter> parameters = new ArrayList<>();
         private final List<Outcome> answers = new ArrayList<>();
+        private int batchConcurrency;
 
         private Builder(String method, String path, String id, String summary) {
             this.method = method;
@@ -131,6 +134,14 @@ public record Route(
         /// Sets the access rule, which every route must have.
         public Builder requires(AccessRule rule) {
             access = Optional.of(rule);
+            return this;
+        }
+
+        /// Lets one request apply this operation to many rows (ADR 156). The operation must respond with JSON or
+        /// with no content, and must set no cookie.
+        /// @param concurrency how many rows run at the same time; 1 keeps their order
+        public Builder inBatches(int concurrency) {
+            batchConcurrency = concurrency;
             return this;
         }
 
@@ -186,6 +197,7 @@ public record Route(
                     requestBody,
                     fileMediaType,
                     answers,
+                    batchConcurrency,
                     resource);
         }
     }

@@ -59,6 +59,7 @@ public record SessionResources(
     private static final int DEFAULT_LOG_LINES = 200;
     private static final int MAX_LOG_LINES = 10_000;
     private static final int MAX_REASON_LENGTH = 200;
+    private static final int MAX_CONCURRENT_STOPS = 8;
     private static final Duration DRAINING_RETRY = Duration.ofSeconds(60);
     private static final Set<String> STATES = Set.of("reserved", "starting", "ready", "draining", "ended");
     private static final Comparator<Session> NEWEST_FIRST =
@@ -124,6 +125,7 @@ public record SessionResources(
                                 "stopSession",
                                 "Stop a session gracefully; repeating the request has no further effect")
                         .requires(AccessRule.USE)
+                        .inBatches(MAX_CONCURRENT_STOPS)
                         .parameter(
                                 "reason",
                                 Type.TEXT,

@@ -108,6 +108,31 @@ class UserCommandTest {
     }
 
     @Test
+    void several_users_are_removed_in_one_request_until_one_fails() {
+        removeUntilOneFails();
+        assertThat(server.requests)
+                .filteredOn(it -> !it.startsWith("GET"))
+                .containsExactly("POST /api/v1/batch/with-password");
+    }
+
+    @Test
+    void a_server_without_batches_gets_one_request_for_each_user() {
+        server.hasBatches = false;
+        removeUntilOneFails();
+        assertThat(server.requests).filteredOn(it -> it.startsWith("DELETE")).hasSize(3);
+    }
+
+    private void removeUntilOneFails() {
+        for (String name : List.of("ben", "cyd", "dan"))
+            assertThat(run("add", name)).isZero();
+        server.requests.clear();
+        assertThat(run("remove", "ben", "cyd", "nobody-here", "dan", "--yes")).isEqualTo(4);
+        assertThat(findUser("ben")).isEmpty();
+        assertThat(findUser("cyd")).isEmpty();
+        assertThat(findUser("dan")).isPresent();
+    }
+
+    @Test
     void only_a_removed_users_resources_can_be_transferred_and_only_once() {
         assertThat(run("add", "ben")).isZero();
         assertThat(run("hand-over", "ben", "ada")).isNotZero();

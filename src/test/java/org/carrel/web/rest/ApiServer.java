@@ -8,9 +8,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Header;
@@ -21,6 +24,11 @@ import org.carrel.support.TestRequest;
 /// Serves the real REST API over HTTP on a loopback port, for tests of API clients.
 public final class ApiServer implements AutoCloseable {
     public final RestApiFixture fixture = new RestApiFixture();
+    /// The method and the path of each request.
+    public final List<String> requests = new CopyOnWriteArrayList<>();
+    /// If this is false, the server responds to a batch as 0.17.0 does.
+    public volatile boolean hasBatches = true;
+
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -43,6 +51,12 @@ public final class ApiServer implements AutoCloseable {
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            requests.add(exchange.getRequestMethod() + " " + path);
+            if (!hasBatches && path.startsWith(ApiProtocol.BATCH)) {
+                write(exchange, ProblemResponses.of(requestOf(exchange), 404, "resource not found"));
+                return;
+            }
             switch (fixture.api.answer(requestOf(exchange))) {
                 case Answer.Whole whole -> write(exchange, whole);
                 case Answer.Download file -> {

@@ -241,6 +241,9 @@ class OpenApiTest {
             return (own ? request.json(NEW_PASSWORD) : request).with("Authorization", password());
         }
         request = request.as("root", "admin");
+        if (route.path().text().startsWith(ApiProtocol.BATCH))
+            return request.by(request.principal().orElseThrow(), AuthMethod.LOCAL)
+                    .json("{\"method\":\"DELETE\",\"path\":\"/api/v1/sessions/{}\",\"values\":[]}");
         if (route.access() == AccessRule.ADMIN_PASSWORD)
             return request.by(request.principal().orElseThrow(), AuthMethod.LOCAL)
                     .json(userRouteBody(route));

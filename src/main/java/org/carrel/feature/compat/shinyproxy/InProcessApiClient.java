@@ -15,6 +15,7 @@ import org.carrel.base.http.Handler;
 import org.carrel.base.http.Request;
 import org.carrel.base.json.Json;
 import org.carrel.domain.session.SessionId;
+import org.carrel.web.rest.InProcessApiRequest;
 
 /// Calls Carrel's REST API within this process, on behalf of the user who sent a ShinyProxy request.
 record InProcessApiClient(Handler handler) {

@@ -30,6 +30,7 @@ record StudentResources(
     private static final String COLLECTION = "the collection's ID; by default, the student's current files are read";
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration LIST_TIMEOUT = Duration.ofMinutes(2);
+    private static final int MAX_CONCURRENT_CHECKS = 4;
 
     /// @param status `untouched`, `changed`, `late`, `missing` if there is no folder, or `unknown`
     /// @param lastChange when the student last saved a file that differs from the handout
@@ -50,6 +51,7 @@ record StudentResources(
                         .handledBy(this::list),
                 forStaff(Route.get(STUDENT + "/status", "getWorkStatus", "Compare a student's folder with the handout"))
                         .answers(200, WorkStatus.class, "the current status")
+                        .inBatches(MAX_CONCURRENT_CHECKS)
                         .handledBy(this::status),
                 forStaff(Route.get(STUDENT + "/files", "listWorkFiles", "List a student's work"))
                         .parameter("collection", Route.Parameter.Type.TEXT, COLLECTION)

@@ -105,8 +105,12 @@ public record FileResources(
                 anywhere(
                         this::rename,
                         change(Route.post(FILES + "/rename", "renameFile", "Rename or move a file or folder"))
+                                .inBatches(1)
                                 .parameter("to", Type.TEXT, "the new path")),
-                anywhere(this::copy, creation(Route.post(FILES + "/copy", "copyFile", "Copy a file or folder"))),
+                anywhere(
+                        this::copy,
+                        creation(Route.post(FILES + "/copy", "copyFile", "Copy a file or folder"))
+                                .inBatches(1)),
                 anywhere(this::unpack, creation(Route.post(FILES + "/unpack", "unpackFile", "Unpack a ZIP archive"))),
                 anywhere(
                         this::share,
@@ -117,10 +121,14 @@ public record FileResources(
                                         FILES + "/restore",
                                         "restoreFile",
                                         "Restore a file, or a folder's missing files"))
+                                .inBatches(1)
                                 .answers(200, CreatedFiles.class, "some entries could not be restored")
                                 .parameter("version", Type.TEXT, VERSION)
                                 .parameter("overwrite", Type.BOOLEAN, OVERWRITE + ", which is kept under a new name")),
-                anywhere(this::delete, change(Route.delete(FILES, "deleteFile", "Delete a file or a whole folder"))));
+                anywhere(
+                        this::delete,
+                        change(Route.delete(FILES, "deleteFile", "Delete a file or a whole folder"))
+                                .inBatches(1)));
     }
 
     private static Route.Builder change(Route.Builder route) {

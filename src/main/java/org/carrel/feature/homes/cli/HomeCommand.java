@@ -10,6 +10,7 @@ import java.util.Stack;
 import java.util.concurrent.TimeUnit;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiProtocol;
+import org.carrel.api.BatchClient;
 import org.carrel.base.json.Json;
 import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
@@ -189,18 +190,30 @@ public final class HomeCommand extends ApiCommand {
                 && !environment().confirm("Restore from the replicas listed above? [y/N] "))
             throw new CommandException(ExitCode.FAILED, "Canceled. No home directory was restored.");
         List<HomeInfo> restored = new ArrayList<>();
-        for (HomeInfo home : homes)
-            try {
-                restored.add(client.post(ApiProtocol.HOMES + "/" + home.user() + "/restore", Map.of(), HomeInfo.class));
-            } catch (IOException refused) {
-                printlnError(Formatting.clean(home.user() + ": " + refused.getMessage()));
-            }
+        var batch = new BatchClient(client, ApiProtocol.BATCH, "POST", ApiProtocol.HOMES + "/{}/restore");
+        try {
+            batch.sendAll(
+                    homes.stream().map(HomeInfo::user).toList(),
+                    (owner, response) -> reportRestore(owner, response).ifPresent(restored::add));
+        } catch (IOException failed) {
+            printlnError(Formatting.clean("Could not restore all home directories: " + failed.getMessage()));
+        }
         if (server.json) printJsonItems(restored);
-        else
-            for (HomeInfo home : restored)
+        return restored.size() == homes.size() ? ExitCode.OK.code() : ExitCode.FAILED.code();
+    }
+
+    /// @return empty if the home was not restored
+    private Optional<HomeInfo> reportRestore(String owner, BatchClient.RowResponse response) {
+        try {
+            HomeInfo home = Json.readResponse(response.body(), HomeInfo.class);
+            if (!server.json)
                 println("The home directory of " + Formatting.clean(home.user()) + " is now on "
                         + Formatting.clean(Objects.requireNonNullElse(home.node(), "-")) + ".");
-        return restored.size() == homes.size() ? ExitCode.OK.code() : ExitCode.FAILED.code();
+            return Optional.of(home);
+        } catch (IOException refused) {
+            printlnError(Formatting.clean(owner + ": " + refused.getMessage()));
+            return Optional.empty();
+        }
     }
 
     private int move(ApiClient client, String user, String to)

@@ -104,6 +104,7 @@ public final class HomeResources {
                                 409,
                                 "the home directory was not restored: either no replica exists,"
                                         + " or the node that stores the original is still reachable")
+                        .inBatches(1)
                         .handledBy(this::restore),
                 Route.post(HOME_PATH + "/move", "moveHome", "Move a user's home directory to another node")
                         .requires(AccessRule.ADMIN)

@@ -151,6 +151,7 @@ public record PublishedResources(
                                 "Stop a user's session of a published app"))
                         .answersNoContent("the session is stopping")
                         .fails(503, "the session's node is not responding")
+                        .inBatches(1)
                         .handledBy(mapRefusals(this::stopSession)),
                 Route.get(
                                 APP_PATH + "/groups",

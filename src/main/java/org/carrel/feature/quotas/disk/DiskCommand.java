@@ -1,11 +1,13 @@
 package org.carrel.feature.quotas.disk;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiException;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.BatchClient;
 import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandErrorMessages;
 import org.carrel.cli.ExitCode;
@@ -46,15 +48,19 @@ public final class DiskCommand extends ApiCommand {
 
     /// @return whether every home directory was measured
     private boolean measureAll(ApiClient client) throws IOException {
-        boolean isComplete = true;
-        for (DiskUseInfo info : list(client))
+        List<String> users = list(client).stream().map(DiskUseInfo::user).toList();
+        List<String> measured = new ArrayList<>();
+        var batch = new BatchClient(client, ApiProtocol.BATCH, "POST", DiskUseResources.DISK_USE + "/{}/measure");
+        batch.sendAll(users, (user, response) -> {
             try {
-                client.post(DiskUseResources.DISK_USE + "/" + info.user() + "/measure", Map.of());
+                response.body();
+                measured.add(user);
+                if (environment().terminal()) printlnError("Measured " + measured.size() + " of " + users.size() + ".");
             } catch (ApiException refused) {
                 printlnError(CommandErrorMessages.serverMessage(refused));
-                isComplete = false;
             }
-        return isComplete;
+        });
+        return measured.size() == users.size();
     }
 
     private List<String> row(DiskUseInfo info) {

@@ -30,6 +30,7 @@ public record DiskUseResources(DiskUseService use, HomeMeter meter, Supplier<Set
                         .answers(200, DiskUseInfo.class, "the user's disk use")
                         .fails(404, "the user does not exist")
                         .fails(409, "the home directory cannot be measured; the 'detail' field says why")
+                        .inBatches(1)
                         .handledBy(this::measure));
     }
 

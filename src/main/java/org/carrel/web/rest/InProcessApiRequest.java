@@ -1,4 +1,4 @@
-package org.carrel.feature.compat.shinyproxy;
+package org.carrel.web.rest;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -13,10 +13,10 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.base.http.RequestId;
 import org.carrel.domain.user.Principal;
 
-/// A request to Carrel's REST API that is derived from a ShinyProxy request. It keeps the original user and credential,
-/// so all access checks still apply.
+/// A request to Carrel's REST API that is derived from another request, such as a batch. It keeps the original user
+/// and credential, so all access checks still apply.
 /// @param bodyBytes the JSON body, or an empty array if there is none
-record InProcessApiRequest(
+public record InProcessApiRequest(
         Request original, String method, String path, Map<String, String> parameters, byte[] bodyBytes)
         implements Request, RequestHead {
     private static final String CONTENT_TYPE = "Content-Type";
