@@ -1,5 +1,4 @@
 // Stops the selected sessions, after one confirmation.
-import { remove, Trouble } from "./api.js";
 import { forEachRow, nameList } from "./bulk.js";
 import { confirm, stopReason } from "./dialogs.js";
 import { n, t } from "./words.js";
@@ -15,6 +14,5 @@ export async function stopAll(sessions, describe) {
   const title = t("stop.title", { title: n("admin.count", sessions.length) });
   if (!(await confirm(title, t("admin.stop-several"), t("session.stop"), nameList(sessions.map(describe)), reason.field))) return false;
   // A session may have ended while the dialog was open.
-  const ignoreGone = (/** @type {unknown} */ error) => (error instanceof Trouble && error.status === 404) || Promise.reject(error);
-  return forEachRow(sessions, describe, ({ id }) => remove(`/sessions/${id}${reason.query()}`).catch(ignoreGone));
+  return forEachRow(sessions, describe, { method: "DELETE", path: `/sessions/{}${reason.query()}`, value: ({ id }) => id, doneStatus: 404 });
 }

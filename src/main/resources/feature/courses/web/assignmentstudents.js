@@ -2,6 +2,7 @@
 import { poll } from "./api.js";
 import { extend, returnFeedback } from "./assignmentform.js";
 import { readWork } from "./assignmentreader.js";
+import { sendBatch } from "./batch.js";
 import { h } from "./dom.js";
 import { dataTable } from "./table.js";
 import { at, t, userName } from "./words.js";
@@ -83,17 +84,28 @@ export class StudentTable {
     this.#check();
   }
 
-  /** The server reads a whole folder for each request, so the requests go one at a time. */
+  /** The folders of students who are working are checked first. */
   async #check() {
     if (this.#isChecking) return;
     this.#isChecking = true;
-    const next = () => [...this.#rows.values()].find((row) => !row.now);
-    for (let row = next(); row && this.element.isConnected; row = next()) {
-      const { status, lastChange } = await poll(`${this.#pathOf(row)}/status`, 404, 409).catch(() => ({ status: "unknown" }));
-      row.now = { status, time: lastChange };
-      if (this.#rows.get(row.user) === row) this.#table.put(row);
-    }
+    const unchecked = () => [...this.#rows.values()].filter((row) => !row.now).sort((a, b) => Number(!a.active) - Number(!b.active));
+    for (let rows = unchecked(); rows.length > 0 && this.element.isConnected; rows = unchecked()) await this.#checkRows(rows);
     this.#isChecking = false;
+  }
+
+  /** @param {Info[]} rows */
+  async #checkRows(rows) {
+    const closed = new AbortController();
+    const pending = new Set(rows);
+    const show = (/** @type {Info} */ row, /** @type {Info | undefined} */ found) => {
+      pending.delete(row);
+      row.now = { status: found?.status ?? "unknown", time: found?.lastChange };
+      if (this.#rows.get(row.user) === row) this.#table.put(row);
+      if (!this.element.isConnected) closed.abort();
+    };
+    const receive = async (/** @type {Info} */ row, /** @type {Promise<Response>} */ response) => show(row, await response.then((it) => it.json()).catch(() => undefined));
+    await sendBatch({ method: "GET", path: `${this.#path}/students/{}/status`, value: (row) => row.user }, rows, receive, closed.signal).catch(() => undefined);
+    if (!closed.signal.aborted) for (const row of pending) show(row, undefined);
   }
 
   /** @param {Info} student */

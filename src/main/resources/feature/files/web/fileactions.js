@@ -1,5 +1,5 @@
 // The actions of My files, and their dialogs. Each action returns whether it may have changed a file.
-import { get, post, remove, Trouble } from "./api.js";
+import { get, post, Trouble } from "./api.js";
 import { confirm, dialog } from "./dialogs.js";
 import { h } from "./dom.js";
 import { runBatch } from "./filebatch.js";
@@ -18,10 +18,20 @@ const MAX_DOWNLOAD_NAMES = 500;
 const MAX_URL_LENGTH = 8000;
 
 const parentOf = (/** @type {Place} */ { path, folder }) => ({ path: join(...path.split("/").slice(0, -1)), folder });
+const placeOf = (/** @type {Place} */ { path, folder }) => ({ path, folder });
 const nameOf = (/** @type {string} */ path) => path.slice(path.lastIndexOf("/") + 1);
 const labelOf = (/** @type {Place} */ { path, folder = "" }) => printable(join(folder, path)) || t("picker.home");
 const subjectOf = (/** @type {Row[]} */ rows) => ({ name: rows.length === 1 ? printable(rows[0].name) : n("files.count", rows.length) });
 const renameTo = (/** @type {Place} */ { path, folder }, /** @type {string} */ to) => post(url("/files/rename", { path, folder, to }));
+
+/**
+ * @param {string} method
+ * @param {string} route
+ * @param {(row: Row) => Parameters<typeof url>[1]} parameters
+ */
+function onEach(method, route, parameters) {
+  return { method, path: `${route}?{}`, value: (/** @type {Row} */ row) => url("", parameters(row)).slice(1) };
+}
 
 /** @param {Place} parent */
 export function createFolder({ path, folder }) {
@@ -54,7 +64,8 @@ export async function move(rows, groupFolders) {
   const note = groupFolders.some(({ writable }) => writable) ? t("files.move-text") : "";
   const to = await pickFolder({ title, verb: t("files.move-here"), start, note, refusal: ({ path }) => path === start.path && t("files.move-same") });
   if (!to) return false;
-  return runBatch(title, rows, (row) => renameTo(row, join(to.path, row.name)), (count) => n("files.moved", count, { folder: labelOf(to) }));
+  const action = onEach("POST", "/files/rename", ({ name, path, folder }) => ({ path, folder, to: join(to.path, name) }));
+  return runBatch(title, rows, action, (count) => n("files.moved", count, { folder: labelOf(to) }));
 }
 
 /**
@@ -65,11 +76,11 @@ export async function copy(rows, groupFolders) {
   const title = t("files.copy-title", subjectOf(rows));
   const to = await pickDestination(title, t("files.copy-here"), rows[0], groupFolders);
   if (!to) return false;
-  const copyOne = async (/** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
-    const name = nameOf((await create("/files/copy", row, to, note)).path);
+  const readCopy = async (/** @type {Promise<Response>} */ response, /** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
+    const name = nameOf((await readCreated(response, row, note)).path);
     if (name !== row.name) note(t("files.copy-renamed", { name: printable(row.name), copy: printable(name) }));
   };
-  return runBatch(title, rows, copyOne, (count) => n("files.copied", count, { folder: labelOf(to) }));
+  return runBatch(title, rows, creation("/files/copy", to), (count) => n("files.copied", count, { folder: labelOf(to) }), readCopy);
 }
 
 /**
@@ -82,10 +93,10 @@ export async function unpack(archive, isWritable, groupFolders) {
   const to = isWritable ? parentOf(archive) : await pickDestination(title, t("files.unpack"), archive, groupFolders);
   if (!to) return false;
   let created = { path: "", files: 0 };
-  const unpackOne = async (/** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
-    created = await create("/files/unpack", row, to, note);
+  const readFolder = async (/** @type {Promise<Response>} */ response, /** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
+    created = await readCreated(response, row, note);
   };
-  return runBatch(title, [archive], unpackOne, () => n("files.unpacked", created.files, { folder: labelOf({ ...to, path: created.path }) }));
+  return runBatch(title, [archive], creation("/files/unpack", to), () => n("files.unpacked", created.files, { folder: labelOf({ ...to, path: created.path }) }), readFolder);
 }
 
 /**
@@ -101,12 +112,19 @@ function pickDestination(title, verb, source, all) {
 
 /**
  * @param {string} route
- * @param {Row} source
  * @param {Place} to
+ */
+function creation(route, to) {
+  return onEach("POST", route, ({ path, folder }) => ({ path, folder, to: to.path, "to-folder": to.folder }));
+}
+
+/**
+ * @param {Promise<Response>} response
+ * @param {Row} source
  * @param {(text: string) => void} note
  */
-async function create(route, { name, path, folder }, to, note) {
-  const created = await (await post(url(route, { path, folder, to: to.path, "to-folder": to.folder }))).json();
+async function readCreated(response, { name }, note) {
+  const created = await (await response).json();
   if (created.skippedCount > 0) note(n("files.left-out", created.skippedCount, { name: printable(name) }));
   noteSkipped(created.skipped, "", note);
   return created;
@@ -125,22 +143,22 @@ function noteSkipped(skipped, prefix, note) {
 export async function share(row) {
   const subject = subjectOf([row]);
   if (!(await confirm(t("files.share-title", subject), t("files.share-text"), t("files.share")))) return false;
-  return runBatch(t("files.share"), [row], ({ path, folder }) => post(url("/files/share", { path, folder })), () => t("files.shared", subject));
+  return runBatch(t("files.share"), [row], onEach("POST", "/files/share", placeOf), () => t("files.shared", subject));
 }
 
 /** @param {Row[]} rows */
 export async function deleteAll(rows) {
   const warnings = [rows.some(({ type }) => type === "folder") && t("files.delete-folder"), t(rows[0].folder ? "files.delete-shared" : "files.delete-text")];
   if (!(await confirm(t("files.delete-title", subjectOf(rows)), warnings.filter(Boolean).join(" "), t("files.delete")))) return false;
-  return runBatch(t("files.delete"), rows, ({ path, folder }) => remove(url("/files", { path, folder })), (count) => n("files.removed", count));
+  return runBatch(t("files.delete"), rows, onEach("DELETE", "/files", placeOf), (count) => n("files.removed", count));
 }
 
 /** @param {Row[]} rows */
 export function restore(rows) {
   // A folder that was restored only in part does not count as restored. The files that were added to it count instead.
   const partial = { folders: 0, added: 0, skipped: 0 };
-  const restoreOne = async (/** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
-    const response = await restoreVersion(row);
+  const readRestored = async (/** @type {Promise<Response>} */ first, /** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
+    const response = await first.catch((error) => restoreEqualVersion(row, error));
     if (response.status === 200) {
       const result = await response.json();
       partial.folders++;
@@ -153,27 +171,25 @@ export function restore(rows) {
     if (kept) note(t("files.kept", { name: printable(row.name), kept: printable(decodeURIComponent(kept)) }));
   };
   const hint = rows.some(({ type }) => type === "folder") ? ` ${t("files.restored-folder")}` : "";
-  return runBatch(t("files.restore"), rows, restoreOne, (done) => {
+  const summary = (/** @type {number} */ done) => {
     const restored = done - partial.folders + partial.added;
     return [partial.skipped > 0 && n("files.not-restored", partial.skipped), restored > 0 && n("files.restored", restored) + hint].filter(Boolean).join(" ");
-  });
+  };
+  const action = onEach("POST", "/files/restore", ({ path, version }) => ({ path, version, overwrite: true }));
+  return runBatch(t("files.restore"), rows, action, summary, readRestored);
 }
 
 /**
  * A version's ID can expire while the page is open. Another version may still have the same entry.
  * @param {Row} row
+ * @param {unknown} error the failure of the first attempt
  */
-async function restoreVersion({ path, version, type, size, modified }) {
-  const send = (/** @type {string | undefined} */ id) => post(url("/files/restore", { path, version: id, overwrite: true }));
-  try {
-    return await send(version);
-  } catch (error) {
-    if (!(error instanceof Trouble) || error.status !== 404) throw error;
-    const { items } = await get(url("/files/versions", { path }), ...EXPECTED);
-    const equal = items.find((/** @type {Row} */ it) => it.type === type && it.size === size && it.modified === modified);
-    if (!equal) throw error;
-    return send(equal.version);
-  }
+async function restoreEqualVersion({ path, type, size, modified }, error) {
+  if (!(error instanceof Trouble) || error.status !== 404) throw error;
+  const { items } = await get(url("/files/versions", { path }), ...EXPECTED);
+  const equal = items.find((/** @type {Row} */ it) => it.type === type && it.size === size && it.modified === modified);
+  if (!equal) throw error;
+  return post(url("/files/restore", { path, version: equal.version, overwrite: true }));
 }
 
 /** @param {string} path of a file or a folder */

@@ -1,5 +1,5 @@
-// Applies an operation to one item after another, shows the progress, and reports whatever needs the user's attention.
-import { Trouble } from "./api.js";
+// Applies an operation to the items in one request, shows the progress, and reports whatever needs the user's attention.
+import { sendBatch } from "./batch.js";
 import { dialog } from "./dialogs.js";
 import { h } from "./dom.js";
 import { messageOf, printable } from "./filepaths.js";
@@ -14,27 +14,30 @@ const ITEM_FAILURES = [400, 403, 404, 409];
  * @template {{ name: string }} T
  * @param {string} title
  * @param {T[]} items
- * @param {(item: T, note: (text: string) => void) => Promise<unknown>} apply
+ * @param {import("./batch.js").RowAction<T>} action
  * @param {(count: number) => string} summary describes the number of items that succeeded
+ * @param {(response: Promise<Response>, item: T, note: (text: string) => void) => Promise<unknown>} [read] fails if the item has failed
  */
-export async function runBatch(title, items, apply, summary) {
+export async function runBatch(title, items, action, summary, read = (response) => response) {
   const progress = showProgress(title, items.length);
   /** @type {string[]} */
   const failures = [];
   /** @type {string[]} */
   const notes = [];
   let done = 0;
-  for (const [index, item] of items.entries()) {
-    if (progress.isStopped()) break;
-    progress.show(index, printable(item.name));
+  let index = 0;
+  const receive = async (/** @type {T} */ item, /** @type {Promise<Response>} */ response) => {
     try {
-      await apply(item, (text) => notes.push(text));
+      await read(response, item, (text) => notes.push(text));
       done++;
     } catch (error) {
       failures.unshift(t("files.note", { name: printable(item.name), text: messageOf(error) }));
-      if (!(error instanceof Trouble && ITEM_FAILURES.includes(error.status))) break;
     }
-  }
+    if (++index < items.length) progress.show(index, printable(items[index].name));
+  };
+  progress.show(0, printable(items[0].name));
+  await sendBatch({ ...action, continueAfter: ITEM_FAILURES }, items, receive, progress.signal).catch((error) => failures.unshift(messageOf(error)));
+  if (progress.signal.aborted && index < items.length) notes.unshift(t("files.stopped"));
   progress.close();
   if (done === items.length && notes.length === 0) toast(summary(done));
   else report(title, [done > 0 && summary(done), done < items.length && n("files.not-done", items.length - done)].filter(Boolean).join(" "), [...failures, ...notes]);
@@ -53,8 +56,10 @@ function showProgress(title, count) {
   // A stray click beside the dialog must not stop the work.
   box.addEventListener("click", (event) => event.target === box && event.stopImmediatePropagation(), true);
   addEventListener("beforeunload", warn);
+  const stopped = new AbortController();
+  box.addEventListener("close", () => stopped.abort());
   return {
-    isStopped: () => !box.open,
+    signal: stopped.signal,
     show(/** @type {number} */ index, /** @type {string} */ name) {
       label.textContent = count > 1 ? t("files.progress", { name, number: index + 1, count }) : name;
       if (index > 0) bar.value = index;

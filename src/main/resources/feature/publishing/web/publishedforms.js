@@ -1,5 +1,6 @@
 // The dialogs that change a published app's title, description, picture, audience and secrets, or confirm an action.
 import { list, post, remove } from "./api.js";
+import { forEachRow } from "./bulk.js";
 import { h } from "./dom.js";
 import { asSelf, field, formDialog } from "./form.js";
 import { confirm, toast } from "./frame.js";
@@ -100,7 +101,8 @@ export function secretForm({ guid }, known) {
  * @param {App[]} sessions
  */
 export async function stopSessions(guid, sessions) {
-  if (await confirm(n("version.stop-title", sessions.length), t("version.stop-what"), t("session.stop"))) await asSelf(() => Promise.all(sessions.map(({ id }) => remove(`/published/${guid}/sessions/${id}`))));
+  if (!(await confirm(n("version.stop-title", sessions.length), t("version.stop-what"), t("session.stop")))) return;
+  await forEachRow(sessions, ({ owner }) => owner, { method: "DELETE", path: `/published/${guid}/sessions/{}`, value: ({ id }) => id }, asSelf);
 }
 
 /** @param {App} app */

@@ -1,5 +1,5 @@
 // Shows administrators each user's disk use and quota.
-import { facts, list, post } from "./api.js";
+import { facts, list } from "./api.js";
 import { h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
 import { groupLabel, loadGroupNames } from "./groupnames.js";
@@ -75,10 +75,11 @@ async function measure() {
   if (isMeasuring) return;
   isMeasuring = true;
   const all = selected();
-  for (const [index, { user }] of all.entries()) {
-    status.textContent = t("disk.measuring", { done: index + 1, count: all.length });
-    await post(`/disk-use/${user}/measure`).catch(showError);
-  }
+  let number = 0;
+  const showNext = () => (status.textContent = t("disk.measuring", { done: Math.min(++number, all.length), count: all.length }));
+  showNext();
+  const action = { method: "POST", path: "/disk-use/{}/measure", value: (/** @type {DiskUse} */ { user }) => user };
+  await import("./batch.js").then(({ sendBatch }) => sendBatch(action, all, (_, response) => response.catch(showError).then(showNext))).catch(showError);
   users = await load();
   isMeasuring = false;
   draw();

@@ -104,7 +104,7 @@ async function applyToAll(verb, users) {
   const { label } = describe(verb);
   const title = t("people.several.title", { verb: label, users: n("people.count", users.length) });
   if (!(await confirm(title, t(`people.several.${verb}`), label, nameList(users.map(nameOf))))) return false;
-  return changeAll(users, (path) => (verb === "remove" ? remove(path) : post(`${path}/${verb}`)));
+  return verb === "remove" ? changeAll(users, "DELETE", "") : changeAll(users, "POST", `/${verb}`);
 }
 
 /**
@@ -114,19 +114,19 @@ async function applyToAll(verb, users) {
 function regroupAll(users) {
   const fields = [nameList(users.map(nameOf)), field("added", t("people.groups.add")), field("removed", t("people.groups.remove"))];
   ask(t("people.groups.title", { user: n("people.count", users.length) }), t("people.save"), fields, (typed) => {
-    changeAll(users, (path) => post(`${path}/groups`, { add: groupsOf(typed, "added"), remove: groupsOf(typed, "removed") }));
+    changeAll(users, "POST", "/groups", { add: groupsOf(typed, "added"), remove: groupsOf(typed, "removed") });
   });
   return false;
 }
 
 /**
  * @param {User[]} users
- * @param {(path: string) => Promise<unknown>} send
+ * @param {string} method
+ * @param {string} suffix follows the path of each user
+ * @param {object} [body]
  */
-async function changeAll(users, send) {
-  // Ask for the password before the page starts to look busy.
-  if (!(await proven(me.user, async () => true))) return false;
-  return forEachRow(users, nameOf, ({ user }) => proven(me.user, () => send(`/users/${user}`))).finally(load);
+function changeAll(users, method, suffix, body) {
+  return forEachRow(users, nameOf, { method, path: `/users/{}${suffix}`, value: ({ user }) => user, body }, (work) => proven(me.user, work)).finally(load);
 }
 
 /**

@@ -34,6 +34,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.api.AppInfo;
+import org.carrel.api.BatchRow;
 import org.carrel.api.ProgressInfo;
 import org.carrel.api.QueueInfo;
 import org.carrel.base.json.Json;
@@ -965,21 +966,26 @@ class PagesInBrowserTest {
     }
 
     @Test
-    void stopping_several_sessions_ends_at_the_first_failure() {
+    void stopping_several_sessions_takes_one_request_and_reports_the_row_that_failed() {
         open("/admin");
         List<String> requests = new ArrayList<>();
-        page.route(url -> url.endsWith("?reason=Repair"), route -> {
-            requests.add(route.request().method());
-            route.fulfill(new Route.FulfillOptions()
-                    .setHeaders(Map.of("X-Carrel-Status", requests.size() == 1 ? "404" : "409"))
-                    .setBody("{\"detail\":\"not now\"}"));
+        page.route("**/api/v1/batch", route -> {
+            String body = route.request().postData();
+            requests.add(body);
+            int count = body.substring(body.indexOf("\"values\"")).split(",", -1).length;
+            StringBuilder events = new StringBuilder();
+            for (int i = 0; i < count; i++) {
+                BatchRow row = new BatchRow(i, i == 0 ? 409 : 404, Map.of(), "{\"detail\":\"not now\"}");
+                events.append("event: row\ndata: ").append(Json.text(row)).append("\n\n");
+            }
+            route.fulfill(new Route.FulfillOptions().setBody(events.toString()));
         });
         page.getByLabel("Select this page").first().check();
         Tables.actOnSelected(page, "Stop");
         page.fill("#stop-reason", "Repair");
         page.click("dialog .danger");
-        assertThat(page.locator(".toast.bad")).hasText(Pattern.compile("Done: 1 of [3-9].*failed for .*not now"));
-        assertThat(requests).containsExactly("DELETE", "DELETE");
+        assertThat(page.locator(".toast.bad")).hasText(Pattern.compile("Done: [2-8] of [3-9].*failed for .*not now"));
+        assertThat(requests).singleElement().asString().contains("DELETE", "/api/v1/sessions/{}?reason=Repair");
     }
 
     /// This test covers the dialogs that no other test opens.
