@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.web.page.DeepLink;
 
@@ -25,6 +26,7 @@ record AssignmentMapper(
         Handouts handouts,
         Supplements supplements,
         Function<String, List<App>> apps,
+        ActiveUsers active,
         InstantSource time) {
     AssignmentInfo forStaff(Assignment assignment) {
         return describe(assignment, storage.rosters().students(assignment.course()), true);
@@ -174,11 +176,21 @@ record AssignmentMapper(
         List<WorkCollection> finished = assignment.collectionsAt(time.instant()).stream()
                 .filter(it -> hasArchive(assignment, it))
                 .toList();
-        return students.stream().map(it -> row(assignment, it, all, finished)).toList();
+        // The staff may know only about the sessions of the course's own apps.
+        List<App> ownApps = apps.apply(assignment.course());
+        Set<Owner> working =
+                active.using(id -> ownApps.stream().anyMatch(app -> app.id().equals(id)));
+        return students.stream()
+                .map(it -> row(assignment, it, all, finished, working.contains(it.user())))
+                .toList();
     }
 
     private StudentInfo row(
-            Assignment assignment, CourseMember student, List<Supplement> all, List<WorkCollection> finished) {
+            Assignment assignment,
+            CourseMember student,
+            List<Supplement> all,
+            List<WorkCollection> finished,
+            boolean isActive) {
         AccountId account = student.account();
         StudentProgress progress = storage.store().progressOf(assignment, account);
         List<Supplement> own = all.stream().filter(it -> it.goesTo(account)).toList();
@@ -203,6 +215,7 @@ record AssignmentMapper(
                         .filter(it -> !it.corrects())
                         .map(Supplement::created)
                         .findFirst()
-                        .orElse(null));
+                        .orElse(null),
+                isActive ? true : null);
     }
 }

@@ -31,20 +31,22 @@ public final class Assignments {
     Assignments(
             CourseStorage storage,
             Function<String, List<App>> apps,
+            ActiveUsers active,
             NodeName node,
             BooleanSupplier mayLackRecords,
             InstantSource time,
             Audit audit) {
         var sync = new CourseFileSync(storage, time);
         var baselines = new BaselineReader(storage);
-        var handouts = new Handouts(storage, mayLackRecords, time);
-        var supplements = new Supplements(storage, handouts, new Corrections(storage, baselines), time);
-        jobs = List.of(handouts, supplements, new WorkCollector(storage, sync, baselines, time, audit), sync);
+        var deliveries = new ParallelDeliveries(active);
+        var handouts = new Handouts(storage, deliveries, mayLackRecords, time);
+        var supplements = new Supplements(storage, handouts, new Corrections(storage, baselines), deliveries, time);
+        jobs = List.of(handouts, supplements, new WorkCollector(storage, sync, baselines, active, time, audit), sync);
 
         var requests = new AssignmentRequests(storage.store(), storage.rosters(), node, time, audit);
         var guard = new DisclosureGuard(storage, new PersonalFiles(storage, baselines));
         var folders = new StaffFolders(storage, sync, baselines, guard, time);
-        var mapper = new AssignmentMapper(storage, handouts, supplements, apps, time);
+        var mapper = new AssignmentMapper(storage, handouts, supplements, apps, active, time);
         routes.addAll(new AssignmentResources(requests, storage.store(), storage, folders, mapper, time).routes());
         routes.addAll(new StudentResources(requests, storage, baselines, mapper).routes());
         routes.addAll(new SupplementResources(requests, folders).routes());
@@ -77,7 +79,8 @@ public final class Assignments {
         NodeName local = node.settings.node().name();
         var returns = new GatewayReturns(
                 () -> GatewayReturns.Contacts.of(running.cluster().gateways(), node.store), node.time);
-        var assignments = new Assignments(storage, apps, local, returns::mayLackRecords, node.time, node.audit);
+        ActiveUsers active = ActiveUsers.of(running.cluster().views);
+        var assignments = new Assignments(storage, apps, active, local, returns::mayLackRecords, node.time, node.audit);
         running.web().addRoutes(assignments.routes);
         node.closer
                 .add(new AssignmentScheduler(

@@ -32,12 +32,14 @@ final class Handouts implements AssignmentScheduler.Job {
     private final AccountFiles files;
     private final RetrySchedule retries;
     private final BooleanSupplier mayLackRecords;
+    private final ParallelDeliveries deliveries;
     private final InstantSource time;
     private final Map<String, Instant> nextRecheck = new ConcurrentHashMap<>();
 
     /// @param mayLackRecords see [GatewayReturns]
-    Handouts(CourseStorage storage, BooleanSupplier mayLackRecords, InstantSource time) {
+    Handouts(CourseStorage storage, ParallelDeliveries deliveries, BooleanSupplier mayLackRecords, InstantSource time) {
         this.storage = storage;
+        this.deliveries = deliveries;
         this.mayLackRecords = mayLackRecords;
         this.time = time;
         store = storage.store();
@@ -59,7 +61,8 @@ final class Handouts implements AssignmentScheduler.Job {
         if (start.isPresent()) return !assignment.deleted() && !start.get().isAfter(time.instant());
         return !assignment.deleted()
                 && (isRecheckDue(assignment)
-                        || rosters.students(assignment.course()).stream().anyMatch(it -> isDue(assignment, it)));
+                        || rosters.students(assignment.course()).stream()
+                                .anyMatch(it -> isDue(assignment, it.account())));
     }
 
     /// Returns whether a postponement may be about to arrive. Ask this before reading the start.
@@ -74,13 +77,16 @@ final class Handouts implements AssignmentScheduler.Job {
             if (!isDue(assignment)) return;
             store.startIfDue(assignment);
         }
-        for (CourseMember student : rosters.students(assignment.course()))
+        List<CourseMember> due = rosters.students(assignment.course()).stream()
+                .filter(it -> isDue(assignment, it.account()))
+                .toList();
+        deliveries.forEach(assignment.course(), due, student -> {
             if (!store.isDeleted(assignment)
                     && !isPaused(assignment)
                     && store.scheduledStart(assignment).isEmpty()
                     && isDue(assignment, student)
-                    && rosters.isStudent(assignment.course(), student.account()))
-                handOut(assignment, student.account());
+                    && rosters.isStudent(assignment.course(), student)) handOut(assignment, student);
+        });
         if (isRecheckDue(assignment)) recheck(assignment);
     }
 
@@ -91,19 +97,18 @@ final class Handouts implements AssignmentScheduler.Job {
     }
 
     /// Records nothing, because a student who deletes the marker must not get a receipt that blames a failure.
-    private void recheck(Assignment assignment) throws InterruptedException {
+    private void recheck(Assignment assignment) throws IOException, InterruptedException {
         nextRecheck.remove(assignment.id());
-        for (CourseMember student : rosters.students(assignment.course()))
+        deliveries.forEach(assignment.course(), rosters.students(assignment.course()), student -> {
             try {
-                if (store.deliveryOf(assignment, student.account()).isPresent()
-                        && isDelivered(assignment, student.account())
-                        && !homes.exists(
-                                student.account(), assignment.definition().handoutMarker(), FileSource.HOME))
-                    new TimeBudget(STUDENT_TIMEOUT).run(() -> deliver(assignment, student.account()));
+                if (store.deliveryOf(assignment, student).isPresent()
+                        && isDelivered(assignment, student)
+                        && !homes.exists(student, assignment.definition().handoutMarker(), FileSource.HOME))
+                    new TimeBudget(STUDENT_TIMEOUT).run(() -> deliver(assignment, student));
             } catch (IOException _) {
                 // The next recheck tries again.
-                if (Thread.interrupted()) throw new InterruptedException();
             }
+        });
     }
 
     /// Returns whether the student's current home is known to have received the handout.
@@ -114,9 +119,8 @@ final class Handouts implements AssignmentScheduler.Job {
                 && !homes.versionOf(student).replaces(checked);
     }
 
-    private boolean isDue(Assignment assignment, CourseMember student) {
-        return !isDelivered(assignment, student.account())
-                && retries.isDue(AssignmentStore.key(assignment, student.account()));
+    private boolean isDue(Assignment assignment, AccountId student) {
+        return !isDelivered(assignment, student) && retries.isDue(AssignmentStore.key(assignment, student));
     }
 
     private void handOut(Assignment assignment, AccountId student) throws WriteRefused, InterruptedException {

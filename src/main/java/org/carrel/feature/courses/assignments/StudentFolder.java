@@ -66,10 +66,13 @@ final class StudentFolder {
         budget = new TimeBudget(request.timeout());
         this.homes = homes;
         this.request = request;
-        source = new FileSource.Current(
-                request.isLastAttempt() ? FileSource.Fallback.IF_BUSY : FileSource.Fallback.IF_UNREACHABLE);
+        source = sourceOf(request.isLastAttempt());
         this.student = student;
         this.time = time.truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    static FileSource sourceOf(boolean isLastAttempt) {
+        return new FileSource.Current(isLastAttempt ? FileSource.Fallback.IF_BUSY : FileSource.Fallback.IF_UNREACHABLE);
     }
 
     /// Returns the student's folder in an archive.
@@ -87,6 +90,11 @@ final class StudentFolder {
             remarks.add(String.valueOf(failed.getMessage()));
             return;
         }
+        addTo(zip, tree);
+    }
+
+    /// Adds a folder that is already open, and closes it.
+    void addTo(ZipWriter zip, FileTree tree) throws IOException {
         SelectedEntries work;
         try (tree) {
             replicaTime = tree.replicaTime()

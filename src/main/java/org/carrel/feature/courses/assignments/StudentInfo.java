@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param problem why the last attempt to deliver those files failed, or an empty string
 /// @param collections the collections that have the student's folder, newest first
 /// @param feedbackAt when the newest feedback that has arrived was returned
+/// @param active true if the student has a live session of one of the course's apps
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StudentInfo(
         String user,
@@ -20,7 +21,8 @@ public record StudentInfo(
         boolean pending,
         String problem,
         List<CollectedFolder> collections,
-        @Nullable Instant feedbackAt) {
+        @Nullable Instant feedbackAt,
+        @Nullable Boolean active) {
     /// @param status `untouched`, `changed`, `late` or `unknown`
     public record CollectedFolder(String id, Instant time, String status) {}
 }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.user.AccountId;
+import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
 
@@ -25,12 +26,19 @@ final class Supplements implements AssignmentScheduler.Job {
     private final CourseStorage storage;
     private final Handouts handouts;
     private final Corrections corrections;
+    private final ParallelDeliveries deliveries;
     private final InstantSource time;
     private final RetrySchedule retries;
     private final Map<String, Instant> nextRecheck = new ConcurrentHashMap<>();
 
-    Supplements(CourseStorage storage, Handouts handouts, Corrections corrections, InstantSource time) {
+    Supplements(
+            CourseStorage storage,
+            Handouts handouts,
+            Corrections corrections,
+            ParallelDeliveries deliveries,
+            InstantSource time) {
         this.storage = storage;
+        this.deliveries = deliveries;
         this.handouts = handouts;
         this.corrections = corrections;
         this.time = time;
@@ -51,9 +59,13 @@ final class Supplements implements AssignmentScheduler.Job {
     public void run(Assignment assignment) throws IOException, InterruptedException {
         Map<AccountId, List<Supplement>> all = dueByStudent(assignment);
         nextRecheck.computeIfPresent(assignment.id(), (_, next) -> next.isAfter(time.instant()) ? next : null);
-        for (var due : all.entrySet())
-            if (storage.isActive(assignment) && storage.rosters().isStudent(assignment.course(), due.getKey()))
-                deliverAll(assignment, due.getKey(), due.getValue());
+        List<CourseMember> students = storage.rosters().students(assignment.course()).stream()
+                .filter(it -> all.containsKey(it.account()))
+                .toList();
+        deliveries.forEach(assignment.course(), students, student -> {
+            if (storage.isActive(assignment) && storage.rosters().isStudent(assignment.course(), student))
+                deliverAll(assignment, student, Objects.requireNonNull(all.get(student)));
+        });
     }
 
     /// Returns whether the student's current home is known to have received the supplement.

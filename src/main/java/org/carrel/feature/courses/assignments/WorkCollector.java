@@ -7,16 +7,22 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.feature.courses.api.CourseRosters;
+import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.HomePath;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,9 +48,17 @@ final class WorkCollector implements AssignmentScheduler.Job {
     private final InstantSource time;
     private final Audit audit;
     private final RetrySchedule retries;
+    private final ActiveUsers active;
+    private final Semaphore readAheadPermits = new Semaphore(ReadAhead.MAX_FOLDERS);
 
     WorkCollector(
-            CourseStorage storage, CourseFileSync sync, BaselineReader baselines, InstantSource time, Audit audit) {
+            CourseStorage storage,
+            CourseFileSync sync,
+            BaselineReader baselines,
+            ActiveUsers active,
+            InstantSource time,
+            Audit audit) {
+        this.active = active;
         this.baselines = baselines;
         this.storage = storage;
         this.sync = sync;
@@ -147,15 +161,24 @@ final class WorkCollector implements AssignmentScheduler.Job {
                 .orElseGet(() -> rosters.students(assignment.course()));
         int maxEntries = Math.min(FolderLimit.WORK.entries, MAX_ENTRIES_PER_CLASS / Math.max(1, remaining.size()));
         Map<CourseMember, StudentFolder> folders = new LinkedHashMap<>();
-        try (ZipWriter zip = new ZipWriter(out)) {
+        try (ZipWriter zip = new ZipWriter(out);
+                ReadAhead ahead = new ReadAhead(readAheadPermits, time)) {
             for (Duration pause : PAUSES) {
                 if (remaining.isEmpty()) break;
                 Thread.sleep(pause);
                 boolean isLast = pause.equals(PAUSES.getLast());
-                for (CourseMember student : remaining) {
-                    if (!rosters.isStudent(assignment.course(), student.account())) continue;
+                // Students who are working can still change their files, so they are read first.
+                Queue<CourseMember> waiting = new ArrayDeque<>(active.first(remaining));
+                while (!waiting.isEmpty()) {
+                    CourseMember student = waiting.remove();
+                    if (!rosters.isStudent(assignment.course(), student.account())) {
+                        ahead.discard(student.account());
+                        continue;
+                    }
                     out.flush(); // This keeps the write from expiring while students yield no files.
-                    folders.put(student, addStudent(zip, assignment, collection, student, maxEntries, isLast));
+                    Optional<ReadAhead.Opened> opened = ahead.take(student.account());
+                    openNext(ahead, assignment, waiting, isLast);
+                    folders.put(student, addStudent(zip, assignment, collection, student, opened, maxEntries, isLast));
                 }
                 remaining = folders.entrySet().stream()
                         .filter(it -> it.getValue().wasUnavailable())
@@ -179,12 +202,26 @@ final class WorkCollector implements AssignmentScheduler.Job {
         return folders;
     }
 
+    /// A folder whose handout has not arrived is not opened early, because the handout may arrive before its turn.
+    private void openNext(ReadAhead ahead, Assignment assignment, Queue<CourseMember> waiting, boolean isLast) {
+        AccountFiles files = storage.homes().forDeadline().files();
+        HomePath folder = assignment.definition().studentFolder();
+        for (CourseMember next : waiting.stream().limit(ReadAhead.MAX_FOLDERS).toList())
+            if (store.workOf(assignment, next.account()).handedOut()
+                    && rosters.isStudent(assignment.course(), next.account()))
+                ahead.start(
+                        next.account(), () -> StudentFolder.open(files, next, folder, StudentFolder.sourceOf(isLast)));
+    }
+
     private String summarize(Assignment assignment, Map<CourseMember, StudentFolder> folders)
             throws IOException, InterruptedException {
         Optional<Baseline> baseline = baselines.find(assignment);
         requireActive(assignment);
         StringBuilder summary = new StringBuilder(BYTE_ORDER_MARK + StudentFolder.SUMMARY_HEADER);
-        folders.forEach((student, folder) -> {
+        Map<CourseMember, StudentFolder> byName =
+                new TreeMap<>(Comparator.comparing((CourseMember it) -> it.user().value()));
+        byName.putAll(folders);
+        byName.forEach((student, folder) -> {
             folder.compareWith(baseline);
             summary.append(folder.summaryLine(
                     store.progressOf(assignment, student.account()).deadlineOf(assignment)));
@@ -197,6 +234,7 @@ final class WorkCollector implements AssignmentScheduler.Job {
             Assignment assignment,
             WorkCollection collection,
             CourseMember student,
+            Optional<ReadAhead.Opened> opened,
             int maxEntries,
             boolean isLast)
             throws IOException, InterruptedException {
@@ -206,9 +244,11 @@ final class WorkCollector implements AssignmentScheduler.Job {
                 .orElse(collection.due());
         var request = new StudentFolder.Request(
                 assignment.definition().studentFolder(), due, maxEntries, STUDENT_TIMEOUT, isLast);
-        StudentFolder folder = new StudentFolder(student, storage.homes().forDeadline(), request, time.instant());
+        Instant start = opened.map(ReadAhead.Opened::time).orElseGet(time::instant);
+        StudentFolder folder = new StudentFolder(student, storage.homes().forDeadline(), request, start);
         boolean hadHandout = store.workOf(assignment, student.account()).handedOut();
-        folder.addTo(zip);
+        if (opened.isPresent()) folder.addTo(zip, opened.get().tree());
+        else folder.addTo(zip);
         if (!hadHandout) folder.noteMissingHandout();
         requireActive(assignment);
         return folder;

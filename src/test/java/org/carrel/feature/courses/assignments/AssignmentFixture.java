@@ -22,6 +22,7 @@ import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.CourseAction;
 import org.carrel.domain.access.CourseRole;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
@@ -50,6 +51,9 @@ public final class AssignmentFixture implements CourseRosters {
     private HomeLocations locations = HomeLocations.EMPTY;
     final HomeInspector homes = new HomeInspector(files, users, () -> locations, (_, _) -> unreturned);
     final List<AccountId> erased = new ArrayList<>();
+    /// The users who have a session of an app that no course lists.
+    final Set<Owner> active = new HashSet<>();
+
     boolean isDeleted;
     BooleanSupplier mayLackRecords = () -> false;
     final TestGateway first;
@@ -79,7 +83,13 @@ public final class AssignmentFixture implements CourseRosters {
                 storage = new CourseStorage(store, rosters, homes);
                 node = new NodeName(name);
                 assignments = new Assignments(
-                        storage, _ -> List.of(), node, () -> mayLackRecords.getAsBoolean(), clock, audit);
+                        storage,
+                        _ -> List.of(),
+                        apps -> apps.test(new AppId("other")) ? active : Set.of(),
+                        node,
+                        () -> mayLackRecords.getAsBoolean(),
+                        clock,
+                        audit);
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
             }

@@ -2,6 +2,7 @@ package org.carrel.feature.courses.assignments;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,12 +14,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.zip.ZipInputStream;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.domain.access.CourseRole;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.FileEntries;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.service.FilesFixture;
@@ -97,6 +102,8 @@ class AssignmentsTest extends AssignmentSteps {
                 IntStream.range(0, 2500).mapToObj(i -> file("f" + i, 0)).toList()));
         files.down.add("down");
         files.moving.add("s1");
+        // The first folder is not opened early, so a later pass must read it.
+        course.active.add(new UserId("s1"));
         files.stored.remove("gone" + folder + "task.R");
         files.replicas.put("replica", course.clock.instant());
         advance(HOUR);
@@ -319,7 +326,7 @@ class AssignmentsTest extends AssignmentSteps {
             var guard = new DisclosureGuard(storage, new PersonalFiles(storage, baselines));
             new StaffFolders(storage, new CourseFileSync(storage, course.clock), baselines, guard, course.clock)
                     .saveHandout(definition, "~/week1/", null);
-            new Handouts(storage, () -> false, course.clock)
+            new Handouts(storage, new ParallelDeliveries(_ -> Set.of()), () -> false, course.clock)
                     .run(store.change(Assignment.of(definition, null, new NodeName("n1")), (it, _) -> it));
             assertThat(target.toFile().list()).containsExactlyInAnyOrder("a.R", "b.R");
             assertThat(target.resolve("a.R")).hasContent("answer");
@@ -339,6 +346,26 @@ class AssignmentsTest extends AssignmentSteps {
         files.extraEntries.put("s1", List.of(new FileEntries.Item(MemoryHomes.entry("a", 0), leaving)));
         advance(HOUR);
         assertThat(archive()).containsKey("students/s1/task.R").doesNotContainKey("students/s2/task.R");
+    }
+
+    @Test
+    void students_who_are_working_are_collected_first_and_the_summary_stays_sorted() throws Exception {
+        handOut("s2", "s3");
+        course.active.add(new UserId("s3"));
+        advance(HOUR);
+        byte[] bytes = Objects.requireNonNull(files.stored.get(archives().getFirst()));
+        try (var zip = new ZipInputStream(new ByteArrayInputStream(bytes))) {
+            assertThat(zip.getNextEntry().getName()).isEqualTo("students/s3/");
+        }
+        assertThat(archive().get("summary.csv")).containsSubsequence("\ns1,", "\ns2,", "\ns3,");
+    }
+
+    @Test
+    void the_staff_does_not_learn_about_sessions_of_other_apps() throws Exception {
+        handOut();
+        course.active.add(new UserId("s1"));
+        assertThat(get("lea", path + "/students").findValuesAsText("user")).containsExactly("s1");
+        assertThat(get("lea", path + "/students").findValuesAsText("active")).isEmpty();
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,7 @@ final class MemoryHomes implements AccountFiles {
     /// The users whose node is down.
     final Set<String> down = new HashSet<>();
     /// The users whose home is unavailable for one operation.
-    final Set<String> moving = new HashSet<>();
+    final Set<String> moving = ConcurrentHashMap.newKeySet();
     /// The users whose node responds, but cannot read their homes.
     final Set<String> unmounted = new HashSet<>();
     /// The users whose home is unavailable, and whose replica is older than all of their files.
@@ -55,7 +56,7 @@ final class MemoryHomes implements AccountFiles {
     final Map<String, Instant> modified = new HashMap<>();
 
     /// Empty folders, with the same keys as files.
-    final Set<String> folders = new HashSet<>();
+    final Set<String> folders = ConcurrentHashMap.newKeySet();
 
     /// Opening an archive waits until this latch is open.
     volatile CountDownLatch archiveGate = new CountDownLatch(0);
@@ -130,7 +131,7 @@ final class MemoryHomes implements AccountFiles {
     @Override
     public Added addTree(AccountId account, HomePath folder, FileEntries entries) throws IOException {
         if (full.contains(nameOf(account))) throw new FileFailure(FileFailure.Reason.OVER_QUOTA);
-        int before = stored.size();
+        int added = 0;
         List<Skipped> skipped = new ArrayList<>();
         for (var next = entries.next(); next.isPresent(); next = entries.next()) {
             HomePath path = next.get().entry().path();
@@ -138,9 +139,9 @@ final class MemoryHomes implements AccountFiles {
             byte[] content = next.get().content().readAllBytes();
             if (stored.containsKey(prefix + path.parent().value()))
                 skipped.add(new Skipped(path.value(), Skipped.Cause.DUPLICATE));
-            else stored.putIfAbsent(prefix + path.value(), content);
+            else if (stored.putIfAbsent(prefix + path.value(), content) == null) added++;
         }
-        return new Added(stored.size() - before, skipped.size(), skipped);
+        return new Added(added, skipped.size(), skipped);
     }
 
     @Override
