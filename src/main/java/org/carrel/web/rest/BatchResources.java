@@ -22,8 +22,8 @@ import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies one operation to many rows in one request (ADR 156). Each row goes through the whole API with the batch's
-/// credential, so a batch grants nothing that single requests would not.
+/// Applies one operation to many rows in one request (ADR 156). Each row goes through the whole API with the
+/// batch's credential, so a batch grants nothing that single requests would not.
 final class BatchResources {
     static final int MAX_ROWS = 5000;
     static final int MAX_BATCHES_PER_USER = 8;
