@@ -53,6 +53,10 @@ public final class RemoteNode implements Node {
         this.peerAddress = peerAddress;
     }
 
+    public SocketAddress address() {
+        return peerAddress;
+    }
+
     public <Q, A> A call(NodeCall<Q, A> call, Q request, Duration timeout) throws IOException, InterruptedException {
         return call.send(calls, peerAddress, request, timeout);
     }

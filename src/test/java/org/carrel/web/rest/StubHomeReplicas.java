@@ -27,6 +27,11 @@ final class StubHomeReplicas implements Replicas {
     }
 
     @Override
+    public Listing of(Owner user) {
+        return user.equals(ADA) ? all() : new Listing(Map.of(), Map.of(), List.of());
+    }
+
+    @Override
     public Answer<LocatedReplica> restore(Owner user) {
         return user.equals(ADA) ? new Answer.Done<>(ADA_REPLICA) : new Answer.Refused<>("there is no copy");
     }

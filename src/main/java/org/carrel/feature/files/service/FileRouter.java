@@ -16,6 +16,7 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.FileFailure;
@@ -209,7 +210,7 @@ public record FileRouter(
     private NodeName homeNode(AccountId account) throws FileFailure, InterruptedException {
         Owner user = user(account);
         Optional<NodeName> known = folder.flatMap(folders::nodeOf)
-                .or(() -> homes.locations().of(user))
+                .or(() -> homes.entry(user).map(HomeLocations.Entry::node))
                 .or(() -> sharedHomesNode);
         if (known.isPresent()) return known.get();
         View view = views.current();

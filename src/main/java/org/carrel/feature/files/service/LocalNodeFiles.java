@@ -16,6 +16,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.base.Closer;
 import org.carrel.base.KeyedPermits;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.DiskWrites;
@@ -58,7 +59,8 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
     @Override
     public NodeFiles.Offer offer(AccountId account) {
         Optional<NodeName> home = FileRouter.ownerOf(parts.accounts(), account)
-                .flatMap(parts.locator().locations()::of);
+                .flatMap(parts.locator()::entry)
+                .map(HomeLocations.Entry::node);
         return new NodeFiles.Offer(
                 home.map(NodeName::value).orElse(null), parts.rank().getAsInt());
     }

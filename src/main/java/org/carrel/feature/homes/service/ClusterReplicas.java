@@ -29,20 +29,29 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
 
     @Override
     public Listing all() throws InterruptedException {
-        return all(TIMEOUT);
+        return list(TIMEOUT, node -> node.api(ReplicaService.class).inventory());
+    }
+
+    @Override
+    public Listing of(Owner user) throws InterruptedException {
+        return list(TIMEOUT, about(user));
+    }
+
+    static Nodes.Query<ReplicaService.Inventory> about(Owner user) {
+        return node -> node.api(ReplicaService.class).inventoryOf(user);
     }
 
     @Override
     public Optional<ReplicaLocator.Location> newest(Owner user) throws InterruptedException {
-        return all().kept().getOrDefault(user, List.of()).stream()
+        return of(user).kept().getOrDefault(user, List.of()).stream()
                 .findFirst()
                 .map(it -> new ReplicaLocator.Location(it.node(), it.replica().at()));
     }
 
     @Override
     public List<Failovers.Failover> unreturned(Owner owner, NodeName home) throws IOException, InterruptedException {
-        return nodes.at(home).api(ReplicaService.class).inventory().restored().stream()
-                .filter(it -> it.user().equals(owner) && !it.home().equals(home))
+        return nodes.at(home).api(ReplicaService.class).inventoryOf(owner).restored().stream()
+                .filter(it -> !it.home().equals(home))
                 .map(it -> new Failovers.Failover(it.home(), it.at()))
                 .toList();
     }
@@ -56,11 +65,10 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
                 .answers();
     }
 
-    private Listing all(Duration timeout) throws InterruptedException {
+    private Listing list(Duration timeout, Nodes.Query<ReplicaService.Inventory> query) throws InterruptedException {
         Map<Owner, List<LocatedReplica>> all = new HashMap<>();
         Map<Owner, ReplicaService.Returned> returned = new HashMap<>();
-        var responses = nodes.all(
-                views.current(), timeout, node -> node.api(ReplicaService.class).inventory());
+        var responses = nodes.all(views.current(), timeout, query);
         View view = views.current();
         responses.answers().forEach((node, kept) -> {
             // A copy from `LocalSnapshots` is on the home's own disk, so it must not look like protection.
@@ -76,7 +84,7 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
 
     @Override
     public Answer<LocatedReplica> restore(Owner user) throws InterruptedException {
-        Listing listing = all(RESTORE_TIMEOUT);
+        Listing listing = list(RESTORE_TIMEOUT, about(user));
         List<LocatedReplica> some = listing.kept().getOrDefault(user, List.of());
         if (some.isEmpty()
                 && views.current().others().isEmpty()

@@ -22,6 +22,11 @@ public interface HomeService {
     /// Returns the locations of the current users' homes, as this node knows them.
     HomeLocations locations() throws IOException, InterruptedException;
 
+    /// Returns the location of one user's home, as this node knows it.
+    default Optional<HomeLocations.Entry> location(Owner user) throws IOException, InterruptedException {
+        return locations().entry(user);
+    }
+
     /// Starts moving the user's home to this node.
     /// @param files false to leave the files where they are and start with an empty home
     /// @return the started move, or the reason for a refusal

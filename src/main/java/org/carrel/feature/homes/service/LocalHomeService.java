@@ -93,6 +93,11 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         return registry.all();
     }
 
+    @Override
+    public Optional<HomeLocations.Entry> location(Owner user) {
+        return registry.entry(user);
+    }
+
     // ---- operations on the destination node
 
     @Override

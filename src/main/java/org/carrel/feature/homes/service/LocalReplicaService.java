@@ -19,6 +19,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.base.Loop;
 import org.carrel.base.Threads;
+import org.carrel.cluster.store.Cursor;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.HomeLabel;
@@ -76,6 +77,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private final Views views;
     private final InstantSource time;
     private final Loop pruning;
+    private final InventoryLog inventoryLog = new InventoryLog();
     private final Map<String, IncomingReplica> transfers = new ConcurrentHashMap<>();
     private final Set<Owner> restoring = ConcurrentHashMap.newKeySet();
     /// The users whose replica verification failed during the last transfer.
@@ -119,10 +121,25 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
 
     @Override
     public Inventory inventory() throws IOException {
-        List<Replica> restored = list.restored().stream()
+        return new Inventory(stored.replicas(), restored(), returned(), storageProblem(), problems.activeAlerts());
+    }
+
+    @Override
+    public Inventory inventoryOf(Owner user) throws IOException {
+        stored.scanOnce();
+        List<Replica> replica = stored.of(user).stream().toList();
+        return new Inventory(replica, restored(), returned(), Optional.empty(), List.of()).only(user::equals);
+    }
+
+    @Override
+    public Changes changesSince(Cursor after) throws IOException {
+        return inventoryLog.changesSince(after, inventory());
+    }
+
+    private List<Replica> restored() {
+        return list.restored().stream()
                 .filter(one -> registry.isHere(one.user()))
                 .toList();
-        return new Inventory(stored.replicas(), restored, returned(), storageProblem(), problems.activeAlerts());
     }
 
     private List<Returned> returned() {

@@ -2,16 +2,16 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import org.carrel.cluster.store.Cursor;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeMessages.OfUser;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.feature.homes.service.ReplicaMessages.Restored;
-import org.carrel.peer.rpc.NodeMessages;
 import org.carrel.peer.rpc.RemoteNode;
 
 /// A client for the home directory replicas on another node.
-public record RemoteReplicas(RemoteNode node) implements ReplicaService {
+record RemoteReplicas(RemoteNode node, InventoryCache cache) implements ReplicaService {
     /// This timeout is long because the other node's disk may be slow.
     private static final Duration DISK_TIMEOUT = Duration.ofSeconds(60);
 
@@ -19,8 +19,21 @@ public record RemoteReplicas(RemoteNode node) implements ReplicaService {
     /// applies its own.
     @Override
     public Inventory inventory() throws IOException, InterruptedException {
-        return node.callAndDecode(
-                ReplicaCalls.REPLICAS, new NodeMessages.Nothing(), DISK_TIMEOUT, ReplicaMessages.Kept::kept);
+        return cache.refresh(node.address(), this::changesSince);
+    }
+
+    /// The response is filtered, because Carrel 0.17.0 sends the entries of all users.
+    @Override
+    public Inventory inventoryOf(Owner user) throws IOException, InterruptedException {
+        ReplicaMessages.Query query = new ReplicaMessages.Query(null, user.value());
+        return node.callAndDecode(ReplicaCalls.REPLICAS, query, DISK_TIMEOUT, ReplicaMessages.Kept::kept)
+                .only(user::equals);
+    }
+
+    @Override
+    public Changes changesSince(Cursor after) throws IOException, InterruptedException {
+        ReplicaMessages.Query query = new ReplicaMessages.Query(after, null);
+        return node.callAndDecode(ReplicaCalls.REPLICAS, query, DISK_TIMEOUT, ReplicaMessages.Kept::changes);
     }
 
     /// Starts a transfer to the remote node. `from` is not sent, because the remote node identifies the sender by

@@ -14,13 +14,13 @@ import org.carrel.peer.rpc.NodeServer;
 
 /// The calls between nodes that send and restore replicas of home directories.
 public final class ReplicaCalls {
-    public static final NodeCall<Nothing, ReplicaMessages.Kept> REPLICAS = new NodeCall<>(
+    public static final NodeCall<ReplicaMessages.Query, ReplicaMessages.Kept> REPLICAS = new NodeCall<>(
             "/v1/replica/kept",
             ANY,
             ANY,
-            Nothing.class,
+            ReplicaMessages.Query.class,
             ReplicaMessages.Kept.class,
-            (server, _, _) -> run(server, service -> ReplicaMessages.Kept.of(service.inventory())));
+            (server, _, query) -> run(server, service -> list(service, query)));
 
     /// Offers a replica of a home directory to another agent. The home node makes this call.
     public static final NodeCall<ReplicaMessages.Receive, ReplicaMessages.Receiving> RECEIVE = new NodeCall<>(
@@ -76,7 +76,17 @@ public final class ReplicaCalls {
 
     public static void addTo(NodeProtocol protocol) {
         protocol.add(REPLICAS, RECEIVE, CONFIRM, WRITE, READ, RESTORE, RECOVER);
-        protocol.addClient(ReplicaService.class, "replicas of home directories", RemoteReplicas::new);
+        InventoryCache cache = new InventoryCache();
+        protocol.addClient(
+                ReplicaService.class, "replicas of home directories", node -> new RemoteReplicas(node, cache));
+    }
+
+    private static ReplicaMessages.Kept list(ReplicaService service, ReplicaMessages.Query query)
+            throws IOException, InterruptedException {
+        String user = query.user();
+        return user == null
+                ? ReplicaMessages.Kept.of(service.changesSince(query.cursor()))
+                : ReplicaMessages.Kept.of(service.inventoryOf(Owner.parse(user)));
     }
 
     private static Nothing write(NodeServer server, Peer peer, ReplicaMessages.Write request)

@@ -5,10 +5,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.base.json.RequiredFields;
+import org.carrel.cluster.store.Cursor;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
@@ -58,21 +61,49 @@ public final class ReplicaMessages {
         }
     }
 
+    /// Asks for a node's replicas. Carrel 0.17.0 sends neither field, and ignores both.
+    /// @param after asks only for the changes since an earlier response
+    /// @param user asks only for this user's entries
+    public record Query(@Nullable Cursor after, @Nullable String user) {
+        Cursor cursor() {
+            return after == null ? Cursor.START : after;
+        }
+    }
+
     /// Lists the replicas that a node stores.
     /// @param full the reason why the node accepts no new replicas, or null if it accepts them
+    /// @param changed the users whose entries this message replaces, or null if it replaces all entries
+    /// @param next the cursor for the next request, or null if an earlier version sent the message
     public record Kept(
             List<Replica> replicas,
             List<Replica> restored,
             List<Returned> returned,
             @Nullable String full,
-            @Nullable List<Problem> problems) {
-        public static Kept of(ReplicaService.Inventory kept) {
+            @Nullable List<Problem> problems,
+            @Nullable List<String> changed,
+            @Nullable Cursor next) {
+        static Kept of(ReplicaService.Inventory kept) {
+            return of(new ReplicaService.Changes(kept, Optional.empty(), Cursor.START));
+        }
+
+        static Kept of(ReplicaService.Changes changes) {
+            ReplicaService.Inventory kept = changes.inventory();
             return new Kept(
                     kept.replicas().stream().map(Replica::of).toList(),
                     kept.restored().stream().map(Replica::of).toList(),
                     kept.returned().stream().map(Returned::of).toList(),
                     kept.full().orElse(null),
-                    kept.problems().stream().map(Problem::of).toList());
+                    kept.problems().stream().map(Problem::of).toList(),
+                    changes.users()
+                            .map(users -> users.stream().map(Owner::value).toList())
+                            .orElse(null),
+                    changes.next());
+        }
+
+        ReplicaService.Changes changes() {
+            Optional<Set<Owner>> users = Optional.ofNullable(changed)
+                    .map(names -> names.stream().map(Owner::parse).collect(Collectors.toSet()));
+            return new ReplicaService.Changes(kept(), users, next == null ? Cursor.START : next);
         }
 
         ReplicaService.Inventory kept() {

@@ -2,9 +2,17 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.carrel.base.Alert;
+import org.carrel.cluster.store.Cursor;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
@@ -20,7 +28,13 @@ public interface ReplicaService {
     /// The maximum number of bytes in a `write` or a `read`.
     int MAX_PIECE_BYTES = 512 << 10;
 
+    /// Another node sends only what has changed since the previous call.
     Inventory inventory() throws IOException, InterruptedException;
+
+    /// Returns one user's entries. Do not rely on `full` and `problems` in the result.
+    Inventory inventoryOf(Owner user) throws IOException, InterruptedException;
+
+    Changes changesSince(Cursor after) throws IOException, InterruptedException;
 
     /// A node's report on its replicas and home directories.
     /// @param replicas the replicas on this node's disk
@@ -35,6 +49,8 @@ public interface ReplicaService {
             List<Returned> returned,
             Optional<String> full,
             List<Alert> problems) {
+        static final Inventory EMPTY = new Inventory(List.of(), List.of(), List.of(), Optional.empty(), List.of());
+
         public Inventory {
             replicas = List.copyOf(replicas);
             restored = List.copyOf(restored);
@@ -44,6 +60,50 @@ public interface ReplicaService {
 
         public Optional<Replica> of(Owner user) {
             return replicas.stream().filter(one -> one.user().equals(user)).findFirst();
+        }
+
+        /// Keeps the entries of the matching users, and everything that describes the node itself.
+        Inventory only(Predicate<Owner> users) {
+            return new Inventory(
+                    replicas.stream().filter(one -> users.test(one.user())).toList(),
+                    restored.stream().filter(one -> users.test(one.user())).toList(),
+                    returned.stream().filter(one -> users.test(one.user())).toList(),
+                    full,
+                    problems);
+        }
+
+        /// Groups the entries for a comparison. Each entry is paired with the name of its list.
+        Map<Owner, List<Object>> entriesByUser() {
+            Map<Owner, List<Object>> entries = new HashMap<>();
+            BiConsumer<Owner, Object> add = (user, entry) ->
+                    entries.computeIfAbsent(user, _ -> new ArrayList<>()).add(entry);
+            replicas.forEach(one -> add.accept(one.user(), Map.entry("replicas", one)));
+            restored.forEach(one -> add.accept(one.user(), Map.entry("restored", one)));
+            returned.forEach(one -> add.accept(one.user(), Map.entry("returned", one)));
+            return entries;
+        }
+    }
+
+    /// The changes to a node's inventory.
+    /// @param inventory the current entries of `users`
+    /// @param users the users whose entries have changed or are gone. If absent, `inventory` is complete
+    /// @param next the cursor for the next request
+    record Changes(Inventory inventory, Optional<Set<Owner>> users, Cursor next) {
+        /// @param before the inventory at the cursor of the request
+        Inventory applyTo(Inventory before) {
+            if (users.isEmpty()) return inventory;
+            Set<Owner> changed = users.get();
+            Inventory unchanged = before.only(user -> !changed.contains(user));
+            return new Inventory(
+                    concat(unchanged.replicas(), inventory.replicas()),
+                    concat(unchanged.restored(), inventory.restored()),
+                    concat(unchanged.returned(), inventory.returned()),
+                    inventory.full(),
+                    inventory.problems());
+        }
+
+        private static <T> List<T> concat(List<T> first, List<T> second) {
+            return Stream.concat(first.stream(), second.stream()).toList();
         }
     }
 

@@ -20,6 +20,9 @@ public interface Replicas {
 
     Listing all() throws InterruptedException;
 
+    /// Like `all`, but asks the nodes about one user only.
+    Listing of(Owner user) throws InterruptedException;
+
     /// If the user's home node is unreachable, makes the newest replica the new home directory.
     Answer<LocatedReplica> restore(Owner user) throws InterruptedException;
 }

@@ -253,11 +253,12 @@ public final class Replicator implements AlertSource, AutoCloseable {
     void protectMovedHome(StoredCopy former, NodeName destination) throws InterruptedException {
         Owner user = former.user();
         OtherNode newHome = views.current().others().get(destination);
-        boolean isProtected = ClusterReplicas.inventories(nodes, views.current(), INVENTORY_TIMEOUT).entrySet().stream()
+        var responses = nodes.listedIn(views.current(), INVENTORY_TIMEOUT, ClusterReplicas.about(user));
+        boolean isProtected = responses.answers().entrySet().stream()
                 .filter(each -> !each.getKey().equals(destination))
                 .flatMap(each -> each.getValue().replicas().stream())
-                .anyMatch(replica -> replica.user().equals(user)
-                        && replica.label().lineage().equals(former.label().lineage()));
+                .anyMatch(replica ->
+                        replica.label().lineage().equals(former.label().lineage()));
         try {
             if (newHome != null && !isProtected) new ReplicaSender(files, newHome.id()).send(former, localReplicas);
         } catch (IOException failed) {

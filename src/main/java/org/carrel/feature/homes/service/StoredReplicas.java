@@ -86,9 +86,14 @@ final class StoredReplicas {
         }
     }
 
+    /// Reads the disk, unless this process has already done so.
+    void scanOnce() throws IOException {
+        if (!wasScanned) scan();
+    }
+
     /// Returns the replicas, except those of former homes and of accounts that no longer exist.
     List<Replica> replicas() throws IOException {
-        if (!wasScanned) scan();
+        scanOnce();
         return list.replicas().stream().filter(this::isOfCurrentHome).toList();
     }
 

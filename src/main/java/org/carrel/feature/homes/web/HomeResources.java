@@ -157,7 +157,7 @@ public final class HomeResources {
     private Answer get(ApiCall apiCall) throws IOException, InterruptedException {
         Owner user = requireAccessibleUser(apiCall);
         if (localHomes.isEmpty()) return ApiCall.json(200, HomeInfo.at(user.value(), null));
-        return ApiCall.json(200, withReplicas(info(user), replicas.all()));
+        return ApiCall.json(200, withReplicas(info(user), replicas.of(user)));
     }
 
     private Owner requireAccessibleUser(ApiCall apiCall) throws IOException, InterruptedException {
@@ -223,14 +223,12 @@ public final class HomeResources {
     private void requireKnownUser(ApiCall apiCall, Owner user) throws IOException, InterruptedException {
         if (user instanceof UserId person && canSignIn.test(person)
                 || apiCall.caller().user().equals(user)) return;
-        if (localHomes.isEmpty()
-                || localHomes.orElseThrow().locations().entry(user).isEmpty())
+        if (localHomes.isEmpty() || localHomes.orElseThrow().location(user).isEmpty())
             throw NotFoundErrors.userNotFound(apiCall, user);
     }
 
     private HomeInfo info(Owner user) throws IOException, InterruptedException {
-        Optional<HomeLocations.Entry> home =
-                localHomes.orElseThrow().locations().entry(user);
+        Optional<HomeLocations.Entry> home = localHomes.orElseThrow().location(user);
         Optional<Move> move = Optional.empty();
         Optional<NodeName> to = Optional.ofNullable(moveDestination(user))
                 .or(() -> home.map(HomeLocations.Entry::node))

@@ -104,6 +104,8 @@ class ReplicationTest {
         assertThat(n1.home()).doesNotExist();
         assertThat(second.home().resolve("note")).hasContent("first");
         assertThat(second.replicas.inventory().restored()).isEmpty();
+        assertThat(second.replicas.inventoryOf(ADA).returned()).hasSize(1);
+        assertThat(second.replicas.inventoryOf(new UserId("ben"))).isEqualTo(ReplicaService.Inventory.EMPTY);
         assertThat(second.replicas.inventory().returned()).singleElement().satisfies(returned -> {
             assertThat(returned.folder()).startsWith("from n1 ");
             assertThat(HomeClusterFixture.files(second.home().resolve(returned.folder())))
