@@ -43,15 +43,22 @@ final class ChangeLog {
         if (position != null) byPosition.remove(position);
     }
 
+    synchronized long end() {
+        return last;
+    }
+
     /// Returns the entries of these types after the position, waiting up to `timeout` if there are none.
-    synchronized Page after(long position, Set<String> types, int maxEntries, Duration timeout)
+    /// @param known the entries to leave out
+    synchronized Page after(long position, Set<String> types, KnownRecords known, int maxEntries, Duration timeout)
             throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         for (long left = timeout.toNanos(); left > 0 && lastOf(types) <= position; left = deadline - System.nanoTime())
             TimeUnit.NANOSECONDS.timedWait(this, left);
         List<Entry> entries = new ArrayList<>();
         for (Map.Entry<Long, Entry> each : byPosition.tailMap(position, false).entrySet()) {
-            if (types.contains(each.getValue().type())) entries.add(each.getValue());
+            Entry entry = each.getValue();
+            if (types.contains(entry.type()) && !known.includes(each.getKey(), entry.type(), entry.key()))
+                entries.add(entry);
             if (entries.size() == maxEntries) return new Page(each.getKey(), entries);
         }
         return new Page(last, entries);

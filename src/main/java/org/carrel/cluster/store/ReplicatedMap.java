@@ -35,7 +35,9 @@ public final class ReplicatedMap<V> {
     private final Map<String, V> records = new ConcurrentHashMap<>();
     private final List<BiConsumer<String, V>> listeners = new CopyOnWriteArrayList<>();
     private final DependentKeys dependents = new DependentKeys();
+    private final DigestCache digestCache = new DigestCache();
     private volatile long version;
+    private long forgotten;
 
     ReplicatedMap(ReplicatedStore store, RecordType<V> type, RecordFile<V> file) throws IOException {
         this.store = store;
@@ -149,6 +151,7 @@ public final class ReplicatedMap<V> {
         records.forEach((key, value) -> {
             if (!irrelevant.test(key, value)) return;
             records.remove(key);
+            forgotten++;
             dependents.remove(key, value);
             store.log().remove(type.name(), key);
         });
@@ -247,8 +250,27 @@ public final class ReplicatedMap<V> {
 
     Optional<Change> toSend(String key, boolean toGateway) {
         return get(key).filter(value -> !isExpired(value))
-                .map(value -> toGateway ? value : type.forAgents().apply(value))
-                .map(value -> new Change(type.name(), key, Json.tree(value)));
+                .map(value -> new Change(type.name(), key, Json.tree(asSent(value, toGateway))));
+    }
+
+    private V asSent(V value, boolean toGateway) {
+        return toGateway ? value : type.forAgents().apply(value);
+    }
+
+    /// Returns digests that include every change that is already in the log. Writers do not wait for them.
+    BucketDigests digests(boolean toGateway, int buckets) {
+        return digestCache.get(revision(), toGateway, buckets, () -> {
+            Map<String, V> values = new HashMap<>();
+            records.forEach((key, value) -> {
+                if (!isExpired(value)) values.put(key, asSent(value, toGateway));
+            });
+            return BucketDigests.of(values, buckets);
+        });
+    }
+
+    /// Takes the lock, because a writer adds its change to the log before it increments the version.
+    private synchronized long revision() {
+        return version + forgotten;
     }
 
     void receive(List<Change> changes) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -81,27 +82,71 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
         isGateway = thisNodeIsGateway;
     }
 
+    /// Returns the digests of the records that the follower may read, unless this process issued its cursor.
+    /// The follower passes them to [#compare], and the result to [#changesFor].
+    public Optional<StoreSummary> summaryFor(NodeId follower, boolean gateway, Cursor after) {
+        if (after.run().equals(issuer(gateway))) return Optional.empty();
+        Set<String> readable = readableBy(gateway);
+        log.acknowledge(follower, readable, 0);
+        // The position is read first, so a change that the digests miss comes later in the log.
+        Cursor upTo = new Cursor(issuer(gateway), log.end());
+        Map<String, BucketDigests> digests = new HashMap<>();
+        maps.forEach((name, map) -> {
+            int size = map.all().size();
+            if (size > 0 && readable.contains(name))
+                digests.put(name, map.digests(gateway, BucketDigests.bucketsFor(size)));
+        });
+        return Optional.of(new StoreSummary(upTo, digests));
+    }
+
+    /// Returns the records of another node that this node already has, or that [#receive] would ignore.
+    public KnownRecords compare(StoreSummary summary, boolean fromGateway) {
+        Map<String, BucketSet> known = new HashMap<>();
+        summary.types().forEach((name, theirs) -> {
+            ReplicatedMap<?> map = maps.get(name);
+            if (map == null || !map.type().writers().includes(fromGateway)) known.put(name, BucketSet.ALL);
+            else known.put(name, map.digests(true, theirs.buckets()).sharedWith(theirs));
+        });
+        return new KnownRecords(summary.upTo(), known);
+    }
+
     /// Returns the changes after the cursor that the polling node (`follower`) may read. Waits up to `timeout` if
     /// there are none.
     public Batch<Change> changesFor(NodeId follower, boolean gateway, Cursor after, Duration timeout)
             throws InterruptedException {
-        Set<String> readable = maps.values().stream()
+        return changesFor(follower, gateway, after, KnownRecords.NONE, timeout);
+    }
+
+    /// @param known the records to leave out
+    public Batch<Change> changesFor(
+            NodeId follower, boolean gateway, Cursor after, KnownRecords known, Duration timeout)
+            throws InterruptedException {
+        Set<String> readable = readableBy(gateway);
+        String issuer = issuer(gateway);
+        long position = after.run().equals(issuer) ? after.position() : 0;
+        KnownRecords skipped = known.after(new Cursor(issuer, position));
+        log.acknowledge(follower, readable, position);
+        ChangeLog.Page page = log.after(position, readable, skipped, MAX_BATCH_RECORDS, timeout);
+        List<Change> changes = toSend(page, gateway);
+        while (changes.size() > 1 && Json.bytes(changes).length > MAX_BATCH_BYTES) {
+            page = log.after(position, readable, skipped, changes.size() / 2, Duration.ZERO);
+            changes = toSend(page, gateway);
+        }
+        return new Batch<>(new Cursor(issuer, page.position()), changes);
+    }
+
+    private Set<String> readableBy(boolean gateway) {
+        return maps.values().stream()
                 .map(ReplicatedMap::type)
                 .filter(type -> type.readers().includes(gateway))
                 .map(RecordType::name)
                 .collect(Collectors.toSet());
-        // Agents get different cursors, so that an agent that becomes a gateway reads everything again, including the
-        // secrets.
-        String issuer = gateway ? run : run + "-agent";
-        long position = after.run().equals(issuer) ? after.position() : 0;
-        log.acknowledge(follower, readable, position);
-        ChangeLog.Page page = log.after(position, readable, MAX_BATCH_RECORDS, timeout);
-        List<Change> changes = toSend(page, gateway);
-        while (changes.size() > 1 && Json.bytes(changes).length > MAX_BATCH_BYTES) {
-            page = log.after(position, readable, changes.size() / 2, Duration.ZERO);
-            changes = toSend(page, gateway);
-        }
-        return new Batch<>(new Cursor(issuer, page.position()), changes);
+    }
+
+    /// Agents get different cursors, so that an agent that becomes a gateway reads everything again, including
+    /// the secrets.
+    private String issuer(boolean gateway) {
+        return gateway ? run : run + "-agent";
     }
 
     private List<Change> toSend(ChangeLog.Page page, boolean gateway) {
@@ -142,7 +187,7 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
     /// there are none. This method is for callers on this node.
     public Batch<Key> changedKeys(List<ReplicatedMap<?>> of, Cursor after, int maxKeys, Duration timeout)
             throws InterruptedException {
-        ChangeLog.Page page = log.after(positionOf(after), namesOf(of), maxKeys, timeout);
+        ChangeLog.Page page = log.after(positionOf(after), namesOf(of), KnownRecords.NONE, maxKeys, timeout);
         List<Key> keys = page.entries().stream()
                 .map(entry -> new Key(Objects.requireNonNull(maps.get(entry.type())), entry.key()))
                 .toList();

@@ -15,7 +15,9 @@ import org.carrel.cluster.Node;
 import org.carrel.cluster.Probes;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.Change;
+import org.carrel.cluster.store.KnownRecords;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.store.StoreSummary;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.NodeCertificateIssuer;
 import org.carrel.cluster.trust.Peer;
@@ -226,13 +228,20 @@ public final class NodeServer implements PeerCallRegistry, AutoCloseable {
     }
 
     StoreReplication.Response store(Peer peer, StoreReplication.Request request) throws InterruptedException {
+        boolean isGateway = peer.roles().contains(Role.GATEWAY);
+        KnownRecords known = request.known();
+        Optional<StoreSummary> summary =
+                known == null ? Optional.empty() : parts.store().summaryFor(peer.node(), isGateway, request.after());
+        if (summary.isPresent())
+            return new StoreReplication.Response(id(), summary.get().start(), List.of(), summary.get());
         Batch<Change> batch = parts.store()
                 .changesFor(
                         peer.node(),
-                        peer.roles().contains(Role.GATEWAY),
+                        isGateway,
                         request.after(),
+                        known == null ? KnownRecords.NONE : known,
                         clampTimeout(request.waitMillis(), StoreReplication.MAX_WAIT));
-        return new StoreReplication.Response(id(), batch.next(), batch.changes());
+        return new StoreReplication.Response(id(), batch.next(), batch.changes(), null);
     }
 
     @SuppressWarnings("unchecked") // Calls with the same path have the same types.

@@ -9,12 +9,15 @@ import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.store.Change;
 import org.carrel.cluster.store.Cursor;
+import org.carrel.cluster.store.KnownRecords;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.store.StoreSummary;
 import org.carrel.cluster.trust.Role;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.peer.transport.ErrorResponse;
 import org.carrel.peer.transport.MissingPeerRoleException;
 import org.carrel.peer.transport.PeerCalls;
+import org.jspecify.annotations.Nullable;
 
 /// Follows the replicated store of every other node, with one long poll per node. Records are always pulled, never
 /// pushed, so the peer's certificate identifies the sender of each record.
@@ -31,11 +34,17 @@ public final class StoreReplication implements AutoCloseable {
     private final PeerSet legacyPeers = new PeerSet();
     private final PeerPoller peers;
 
+    /// @param known null if the caller runs Carrel 0.17.0 or earlier, and must therefore get no summary
     @RequiredFields
-    record Request(Cursor after, long waitMillis) {}
+    record Request(Cursor after, long waitMillis, @Nullable KnownRecords known) {}
 
+    /// @param summary sent instead of changes if the request had no valid cursor
     @RequiredFields
-    record Response(String nodeId, Cursor next, List<Change> changes) {}
+    record Response(
+            String nodeId,
+            Cursor next,
+            List<Change> changes,
+            @Nullable StoreSummary summary) {}
 
     public StoreReplication(NodeId localNodeId, Peers peers, PeerCalls calls, ReplicatedStore store) {
         this.localNodeId = localNodeId;
@@ -58,6 +67,7 @@ public final class StoreReplication implements AutoCloseable {
     private final class Follower implements PeerPoller.Poll {
         private final SocketAddress peer;
         private Cursor cursor = Cursor.START;
+        private KnownRecords known = KnownRecords.NONE;
         private boolean fromGateway;
         private boolean hasFailed;
 
@@ -88,7 +98,7 @@ public final class StoreReplication implements AutoCloseable {
             // After a failure, scheduled handouts wait until the peer has responded.
             Duration wait = hasFailed || cursor.equals(Cursor.START) ? Duration.ZERO : MAX_WAIT;
             while (true) {
-                Request request = new Request(cursor, wait.toMillis());
+                Request request = new Request(cursor, wait.toMillis(), known);
                 Response response;
                 boolean gateway = true;
                 try {
@@ -104,7 +114,9 @@ public final class StoreReplication implements AutoCloseable {
                 boolean promoted = gateway && !fromGateway && !cursor.equals(Cursor.START);
                 fromGateway = gateway;
                 cursor = promoted ? Cursor.START : response.next();
-                if (response.changes().isEmpty()) {
+                StoreSummary summary = response.summary();
+                known = (summary == null ? known : store.compare(summary, gateway)).after(cursor);
+                if (summary == null && response.changes().isEmpty()) {
                     hasFailed = false;
                     if (!promoted) store.recordCaughtUp(new NodeId(response.nodeId()));
                     return true;

@@ -5,6 +5,7 @@ import static org.carrel.peer.rpc.NodeCall.ANY;
 import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
+import org.carrel.cluster.store.BucketDigests;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
@@ -15,13 +16,13 @@ import org.carrel.peer.rpc.NodeServer;
 
 /// The calls between nodes that locate and move home directories.
 public final class HomeCalls {
-    public static final NodeCall<Nothing, HomeMessages.Locations> LOCATIONS = new NodeCall<>(
+    public static final NodeCall<HomeMessages.LocationsRequest, HomeMessages.Locations> LOCATIONS = new NodeCall<>(
             "/v1/home/locations",
             ANY,
             ANY,
-            Nothing.class,
+            HomeMessages.LocationsRequest.class,
             HomeMessages.Locations.class,
-            (server, _, _) -> HomeMessages.Locations.of(homes(server).locations()));
+            HomeCalls::locations);
 
     public static final NodeCall<HomeMessages.Fetch, HomeMessages.MaybeMove> FETCH = new NodeCall<>(
             "/v1/home/fetch",
@@ -69,6 +70,13 @@ public final class HomeCalls {
     public static void addTo(NodeProtocol protocol) {
         protocol.add(LOCATIONS, FETCH, LATEST, OPEN, PIECE, CANCEL, ARRIVED);
         protocol.addClient(HomeService.class, "local home directories", RemoteHomes::new);
+    }
+
+    private static HomeMessages.Locations locations(NodeServer server, Peer peer, HomeMessages.LocationsRequest request)
+            throws IOException, InterruptedException {
+        BucketDigests known = request.known();
+        return HomeMessages.Locations.of(
+                known == null ? homes(server).locations() : homes(server).locationsDifferingFrom(known));
     }
 
     private static Nothing cancel(NodeServer server, Peer peer, HomeMessages.Cancel request)

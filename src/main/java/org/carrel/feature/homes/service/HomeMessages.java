@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
+import org.carrel.cluster.store.BucketDigests;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 @RequiredFields
 public final class HomeMessages {
     private HomeMessages() {}
+
+    /// @param known the digests of the caller's locations, or null for all locations. Carrel 0.17.0 neither
+    ///     sends nor reads this field
+    public record LocationsRequest(@Nullable BucketDigests known) {}
 
     public record Locations(List<Line> homes) {
         public static Locations of(HomeLocations locations) {

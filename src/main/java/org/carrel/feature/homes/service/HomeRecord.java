@@ -3,6 +3,8 @@ package org.carrel.feature.homes.service;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.store.BucketDigests;
+import org.carrel.cluster.store.BucketSet;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.machine.NodeName;
@@ -39,6 +41,24 @@ public record HomeRecord(
     public static HomeLocations locations(Map<String, HomeRecord> records) {
         Map<Owner, Entry> entries = new HashMap<>();
         records.forEach((user, record) -> entries.put(Owner.parse(user), record.entry()));
+        return new HomeLocations(entries);
+    }
+
+    static BucketDigests digests(HomeLocations locations) {
+        return digests(locations, BucketDigests.bucketsFor(locations.entries().size()));
+    }
+
+    private static BucketDigests digests(HomeLocations locations, int buckets) {
+        Map<String, HomeRecord> records = new HashMap<>();
+        locations.entries().forEach((user, entry) -> records.put(user.value(), of(entry)));
+        return BucketDigests.of(records, buckets);
+    }
+
+    /// Leaves out the locations that a node with these digests certainly has.
+    static HomeLocations differing(HomeLocations locations, BucketDigests known) {
+        BucketSet shared = digests(locations, known.buckets()).sharedWith(known);
+        Map<Owner, Entry> entries = new HashMap<>(locations.entries());
+        entries.keySet().removeIf(user -> shared.containsKey(user.value()));
         return new HomeLocations(entries);
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
+import org.carrel.cluster.store.BucketDigests;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
@@ -21,6 +22,12 @@ public interface HomeService {
 
     /// Returns the locations of the current users' homes, as this node knows them.
     HomeLocations locations() throws IOException, InterruptedException;
+
+    /// Like `locations`, but may leave out those that the caller already has.
+    /// @param known the digests of the caller's locations
+    default HomeLocations locationsDifferingFrom(BucketDigests known) throws IOException, InterruptedException {
+        return HomeRecord.differing(locations(), known);
+    }
 
     /// Returns the location of one user's home, as this node knows it.
     default Optional<HomeLocations.Entry> location(Owner user) throws IOException, InterruptedException {

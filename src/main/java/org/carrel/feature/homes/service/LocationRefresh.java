@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.store.BucketDigests;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
@@ -23,10 +24,11 @@ final class LocationRefresh {
             throws InterruptedException {
         Map<NodeName, OtherNode> asked = new HashMap<>(view.others());
         asked.keySet().retainAll(from);
+        BucketDigests known = HomeRecord.digests(registry.all());
         Nodes.Responses<HomeLocations> responses = nodes.listedIn(
                 new View(0, Map.of(), Map.of(), List.of(), asked),
                 TIMEOUT,
-                node -> node.api(HomeService.class).locations());
+                node -> node.api(HomeService.class).locationsDifferingFrom(known));
         responses.answers().values().forEach(registry::merge);
         return responses.unreachable();
     }

@@ -3,11 +3,11 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.carrel.cluster.store.BucketDigests;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
-import org.carrel.peer.rpc.NodeMessages;
 import org.carrel.peer.rpc.RemoteNode;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,16 @@ public record RemoteHomes(RemoteNode node) implements HomeService {
 
     @Override
     public HomeLocations locations() throws IOException, InterruptedException {
-        return node.callAndDecode(
-                HomeCalls.LOCATIONS, new NodeMessages.Nothing(), TIMEOUT, HomeMessages.Locations::locations);
+        return locations(new HomeMessages.LocationsRequest(null));
+    }
+
+    @Override
+    public HomeLocations locationsDifferingFrom(BucketDigests known) throws IOException, InterruptedException {
+        return locations(new HomeMessages.LocationsRequest(known));
+    }
+
+    private HomeLocations locations(HomeMessages.LocationsRequest request) throws IOException, InterruptedException {
+        return node.callAndDecode(HomeCalls.LOCATIONS, request, TIMEOUT, HomeMessages.Locations::locations);
     }
 
     @Override

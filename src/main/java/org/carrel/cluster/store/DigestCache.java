@@ -1,0 +1,20 @@
+package org.carrel.cluster.store;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// Keeps a map's digests until the map changes, because a restarted node compares the map with every other node.
+final class DigestCache {
+    private final Map<Variant, BucketDigests> results = new HashMap<>();
+    private long revision = -1;
+
+    private record Variant(boolean withSecrets, int buckets) {}
+
+    /// Computes under this object's lock, so that concurrent callers share the work.
+    synchronized BucketDigests get(long current, boolean withSecrets, int buckets, Supplier<BucketDigests> compute) {
+        if (current != revision) results.clear();
+        revision = current;
+        return results.computeIfAbsent(new Variant(withSecrets, buckets), _ -> compute.get());
+    }
+}
