@@ -66,6 +66,7 @@ public final class HomesDirectory implements StoredCopies {
     private final LocalHomeFiles.HomePaths homePaths;
     private final FileTimeouts timeouts;
     private final HomeLabels labels;
+    private final LabelCache listedLabels;
     private final FolderStorage folders;
 
     /// @param separateUids whether each user has a separate uid
@@ -84,6 +85,7 @@ public final class HomesDirectory implements StoredCopies {
         this.homePaths = homePaths;
         this.timeouts = timeouts;
         this.labels = new HomeLabels(homes);
+        this.listedLabels = new LabelCache(homes, labels);
         this.folders = new FolderStorage(homes);
     }
 
@@ -133,17 +135,16 @@ public final class HomesDirectory implements StoredCopies {
                     .filter(name -> !name.startsWith(ASIDE))
                     .forEach(names::add);
         }
+        listedLabels.retain(names);
+        Instant now = Instant.now();
         List<StoredCopy> all = new ArrayList<>();
         for (String name : names) {
             Optional<StoredCopy> named = parse(name);
             if (named.isEmpty()) continue;
-            StoredCopy copy = named.get().kind() == Kind.HOME
-                    ? new StoredCopy(
-                            named.get().user(),
-                            Kind.HOME,
-                            contentOfHome(named.get().user()),
-                            labels.read(name))
-                    : read(named.get());
+            StoredCopy found = named.get();
+            Content content = found.kind() == Kind.HOME ? contentOfHome(found.user()) : content(files(found));
+            StoredCopy copy =
+                    new StoredCopy(found.user(), found.kind(), found.time(), content, listedLabels.read(name, now));
             // Ordinary files, such as `uids`, are not homes.
             if (copy.kind() != Kind.HOME || copy.exists() || !copy.label().equals(HomeLabel.NONE)) all.add(copy);
         }
