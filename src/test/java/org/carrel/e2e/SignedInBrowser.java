@@ -57,6 +57,24 @@ final class SignedInBrowser {
         assertThat(out.statusLine()).contains(" 204 ");
     }
 
+    /// Sends JSON to the REST API, as the portal's pages do.
+    RawHttp post(int port, String path, String json) throws IOException {
+        String host = "localhost:" + port;
+        RawHttp me = me(port);
+        Matcher csrf = CSRF.matcher(me.body());
+        assertThat(csrf.find()).as(me.body()).isTrue();
+        return RawHttp.send(
+                port,
+                host,
+                "POST",
+                path,
+                json,
+                cookieHeader(),
+                "Origin: http://" + host,
+                "X-Carrel-Token: " + csrf.group(1),
+                "Content-Type: application/json");
+    }
+
     /// Opens a WebSocket to the session in path mode.
     RawWebSocket webSocket(int port, String session) throws IOException {
         String host = "127.0.0.1:" + port;
