@@ -14,8 +14,8 @@ import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Compares the traffic between three nodes in a small and in a large installation. The network interfaces count
-/// the bytes, so the figures include TLS, TCP and the membership protocol, but no traffic to users.
+/// Compares the traffic between three nodes in a small and in a large installation. The network interfaces
+/// count the bytes, so the figures include TLS, TCP and the membership protocol, but no traffic to users.
 @LongScenario("growth")
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.RSYNC})
 class NodeTrafficTest {
@@ -106,7 +106,7 @@ class NodeTrafficTest {
                 (sentBytes(machines) - before) / 1e3);
     }
 
-    /// Returns the bytes that the three nodes have sent. The ninth number of an interface counts them (proc(5)).
+    /// Returns the bytes that the nodes have sent. The ninth number of an interface counts them (proc(5)).
     private static long sentBytes(ThreeMachines machines) throws IOException {
         long bytes = 0;
         for (int number : ThreeMachines.NUMBERS)

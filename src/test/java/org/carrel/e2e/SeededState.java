@@ -29,7 +29,7 @@ import org.carrel.feature.homes.service.HomeRecord;
 ///
 /// No node copies these homes, because the homes are empty and their replicas are not. A node never overwrites
 /// such a replica, and does not recover from it either, because the replica names no lineage and another
-/// sender. Both other nodes have a replica. Otherwise, the nodes that start first would create the missing ones.
+/// sender. Both other nodes have a replica, because the nodes that start first would otherwise create one.
 final class SeededState {
     private static final String WRITER = "0123456789abcdef";
     private static final int FIRST_UID = 70_000;

@@ -152,7 +152,7 @@ class UniversityTest {
     }
 
     /// @param nodeCpuSeconds the CPU time of the three main processes
-    /// @param machineCpuSeconds the CPU time of all processes, including the starters, the sessions and this test
+    /// @param machineCpuSeconds the CPU time of all processes, including starters, sessions and this test
     private record Usage(long nanos, double nodeCpuSeconds, double machineCpuSeconds) {}
 
     /// Prints the cost of a step.

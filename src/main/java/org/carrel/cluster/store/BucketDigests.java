@@ -15,8 +15,8 @@ import org.carrel.base.Digests;
 import org.carrel.base.json.Json;
 import org.carrel.base.json.RequiredFields;
 
-/// Lets two nodes find out which parts of a large map they both have, without sending the map (ADR 157). The keys
-/// are spread over buckets, and each bucket has a digest of its keys and values.
+/// Lets two nodes find out which parts of a large map they both have, without sending the map (ADR 157). The
+/// keys are spread over buckets, and each bucket has a digest of its keys and values.
 ///
 /// Equal values may have different digests, because a set has no fixed order in JSON. Such a bucket is merely
 /// sent again.

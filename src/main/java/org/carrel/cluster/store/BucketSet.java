@@ -14,9 +14,10 @@ public record BucketSet(String marks) {
         require(!marks.isEmpty(), "a set of buckets needs at least one mark");
     }
 
-    /// The Java specification defines the hash code of a string, so all nodes choose the same bucket.
+    /// The Java specification defines the hash code of a string, so all nodes choose the same bucket. The
+    /// multiplication spreads names that differ only in a number (Knuth's multiplicative hashing).
     static int bucketOf(String key, int buckets) {
-        return Math.floorMod(key.hashCode(), buckets);
+        return ((key.hashCode() * 0x9E3779B9) >>> 16) % buckets;
     }
 
     public boolean containsKey(String key) {

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Keeps a map's digests until the map changes, because a restarted node compares the map with every other node.
+/// Keeps a map's digests until the map changes, because a restarted node compares the map with every peer.
 final class DigestCache {
     private final Map<Variant, BucketDigests> results = new HashMap<>();
     private long revision = -1;

@@ -3,8 +3,8 @@ package org.carrel.cluster.store;
 import java.util.Map;
 import org.carrel.base.json.RequiredFields;
 
-/// The records of a [StoreSummary] that the follower does not need. The follower repeats this value in each request
-/// until it has read the log that far, so the sender has nothing to remember.
+/// The records of a [StoreSummary] that the follower does not need. The follower repeats this value in each
+/// request until it has read the log that far, so the sender has nothing to remember.
 /// @param upTo the summary's position. A record that has changed since then is sent in any case
 @RequiredFields
 public record KnownRecords(Cursor upTo, Map<String, BucketSet> types) {

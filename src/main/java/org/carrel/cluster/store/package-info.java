@@ -5,7 +5,7 @@
 /// 2. On each other node, `StoreReplication` receives the change through a long poll.
 /// 3. That node's `ReplicatedStore` accepts the record only if the sender's role may write it, and passes it on.
 ///
-/// After a restart, the nodes first compare `BucketDigests`, and send only the records that may differ (ADR 157).
+/// After a restart, the nodes compare `BucketDigests`, and send only the records that may differ (ADR 157).
 ///
 /// To add a kind of record, declare a `RecordType` with a merge function, and open its map while the server starts.
 /// The field types in `domain.replication` do most of the merging.

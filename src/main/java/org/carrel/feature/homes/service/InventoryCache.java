@@ -9,8 +9,8 @@ import org.carrel.cluster.store.Cursor;
 import org.carrel.feature.homes.service.ReplicaService.Changes;
 import org.carrel.feature.homes.service.ReplicaService.Inventory;
 
-/// Keeps the last inventory of each other node, so that the next request needs only the changes. An inventory is
-/// never returned without asking its node.
+/// Keeps the last inventory of each other node, so that the next request needs only the changes. An inventory
+/// is never returned without asking its node.
 final class InventoryCache {
     /// Nodes of pools come and go. A node that has dropped out of the cache sends its whole inventory again.
     private static final int MAX_NODES = 256;

@@ -16,7 +16,7 @@ import org.carrel.feature.homes.service.ReplicaService.Inventory;
 
 /// Finds out whose entries in this node's inventory have changed since another node last asked (ADR 157).
 ///
-/// The log compares each inventory with the previous one, so the code that changes a replica need not report it.
+/// The log compares each inventory with the previous one, so code that changes a replica need not report it.
 final class InventoryLog {
     private String run = RandomBytes.hex(8);
     private long position;
