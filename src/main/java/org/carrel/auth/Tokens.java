@@ -32,7 +32,7 @@ import org.carrel.domain.user.UserId;
 public final class Tokens {
     public static final String PREFIX = "carrel_";
     public static final int MAX_PER_USER = 100;
-    public static final int MAX_TOKENS = 10_000;
+    public static final int MAX_TOKENS = 50_000;
 
     static final Duration MIN_LIFETIME = Duration.ofSeconds(60);
     static final Duration MAX_LIFETIME = Duration.ofDays(365);
@@ -68,12 +68,13 @@ public final class Tokens {
         this.clock = clock;
         this.index = new TokenIndex(records.all()::containsKey);
         records.subscribe(index::update);
+        records.warnNear("valid-tokens", MAX_TOKENS, () -> index.count(clock.instant()));
     }
 
     /// Creates a token. If the user already has 100 tokens, the one that would expire first is revoked.
     /// @param scopes at least one scope. When the user loses a permission, the token loses it too
     /// @param lifetime from 60 seconds to 365 days
-    /// @throws IOException if the token cannot be saved, or if the cluster has 10,000 tokens
+    /// @throws IOException if the token cannot be saved, or if the cluster has `MAX_TOKENS` tokens
     public TokenAnswer create(UserId user, Set<Scope> scopes, Duration lifetime) throws IOException {
         String token = PREFIX + Secrets.random();
         TokenAnswer stored = store(user, scopes, lifetime, keyOf(Secrets.digest(token), scopes), Optional.empty())

@@ -6,11 +6,13 @@ import java.util.List;
 import org.carrel.auth.Auth;
 import org.carrel.base.AlertSource;
 import org.carrel.base.ProgramVersion;
+import org.carrel.base.SizeWarning;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.AuditTrail;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.trust.NodeIdentity;
+import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewFollower;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -162,6 +164,11 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
                 failedStarts,
                 overloaded,
                 new ClockSkewAlerts(cluster.views, cluster.nodes, cluster.localNode::clock)));
+        sources.add(() -> {
+            View view = cluster.views.current();
+            int nodes = 1 + view.others().size() + view.absent().size();
+            return SizeWarning.ofCluster("nodes", nodes, View.MAX_NODES);
+        });
         NodeAlerts alerts = new NodeAlerts(node.apps.configured, node.users.file, sources);
         node.extensions.provide(NodeAlerts.class, alerts);
         return alerts;

@@ -39,11 +39,13 @@ class TokensTest {
     Path directory;
 
     private final TestClock clock = new TestClock();
+    private ReplicatedStore opened;
     private Tokens tokens;
 
     @BeforeEach
     void open() throws IOException {
-        tokens = new Tokens(ReplicatedStore.open(directory, clock), Accounts.BY_NAME, clock);
+        opened = ReplicatedStore.open(directory, clock);
+        tokens = new Tokens(opened, Accounts.BY_NAME, clock);
     }
 
     @Test
@@ -138,7 +140,7 @@ class TokensTest {
     @Test
     void the_cost_of_a_new_token_does_not_grow_with_valid_expired_or_revoked_tokens() throws IOException {
         long alone = Allocations.of(() -> tokens.create(BEN, Set.of(Scope.USE), DAY));
-        receive(Tokens.MAX_TOKENS, _ -> tokenOf(ADA));
+        receive(10_000, _ -> tokenOf(ADA));
         clock.advance(DAY);
         receive(1_000, _ -> tokenOf(ADA).revoke());
         receive(1_000, i -> tokenOf(new UserId("u" + i)));
@@ -150,14 +152,15 @@ class TokensTest {
     void the_total_limit_follows_revocations_and_the_clock_in_both_directions() throws IOException {
         tokens.create(BEN, Set.of(Scope.USE), DAY);
         receive(Tokens.MAX_TOKENS - 1, i -> tokenOf(new UserId("u" + i)));
-        assertThatThrownBy(() -> tokens.create(ADA, Set.of(Scope.USE), DAY)).hasMessageContaining("limit of 10000");
+        assertThat(opened.activeAlerts()).singleElement().asString().contains("valid-tokens");
+        assertThatThrownBy(() -> tokens.create(ADA, Set.of(Scope.USE), DAY)).hasMessageContaining("limit of 50000");
         tokens.revoke(BEN, tokens.list(BEN).getFirst().id());
         tokens.create(BEN, Set.of(Scope.USE), DAY);
         clock.advance(DAY);
         tokens.create(ADA, Set.of(Scope.USE), DAY);
         clock.advance(DAY.negated());
         assertThat(tokens.list(BEN)).hasSize(1);
-        assertThatThrownBy(() -> tokens.create(ADA, Set.of(Scope.USE), DAY)).hasMessageContaining("limit of 10000");
+        assertThatThrownBy(() -> tokens.create(ADA, Set.of(Scope.USE), DAY)).hasMessageContaining("limit of 50000");
     }
 
     @Test

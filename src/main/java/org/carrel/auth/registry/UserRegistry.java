@@ -52,15 +52,9 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
                             + " new user, and run `carrel user hand-over {user} NEW_USER`")
             .per("user")
             .clusterWide();
-    private static final AlertType NEAR_LIMIT = AlertType.warning(
-                    "users.near-limit",
-                    "{count} users are in the user registry, and the limit is {limit}",
-                    "remove users who no longer need access")
-            .clusterWide();
 
     public static final int MAX_USERS = 100_000;
 
-    private static final int NEARLY_FULL = MAX_USERS / 10 * 9;
     /// The maximum number of successive transfers of a removed user's files and apps. A further transfer can occur
     /// when the recipient is also removed.
     private static final int MAX_HAND_OVERS = 16;
@@ -480,8 +474,6 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         for (RegisteredUser user : list())
             if (!user.user().equals(user.id().originalName()) && problems.size() < AlertSource.MAX_ALERTS)
                 problems.add(NAME_CONFLICT.with("name", user.id().originalName(), "user", user.user()));
-        if (users.all().size() >= NEARLY_FULL)
-            problems.add(NEAR_LIMIT.with("count", users.all().size(), "limit", MAX_USERS));
         return problems;
     }
 }

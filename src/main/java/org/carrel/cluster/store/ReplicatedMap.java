@@ -2,6 +2,7 @@ package org.carrel.cluster.store;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,7 +14,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertSource;
+import org.carrel.base.SizeWarning;
 import org.carrel.base.json.Json;
 import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Edited;
@@ -36,6 +40,7 @@ public final class ReplicatedMap<V> {
     private final List<BiConsumer<String, V>> listeners = new CopyOnWriteArrayList<>();
     private final DependentKeys dependents = new DependentKeys();
     private final DigestCache digestCache = new DigestCache();
+    private final List<AlertSource> lowerLimits = new CopyOnWriteArrayList<>();
     private volatile long version;
     private long forgotten;
 
@@ -76,6 +81,12 @@ public final class ReplicatedMap<V> {
     public synchronized void subscribe(BiConsumer<String, V> listener) {
         records.forEach(listener);
         listeners.add(listener);
+    }
+
+    /// Adds a warning for a limit that the caller enforces on some of the records, such as the valid tokens.
+    /// The limit on all records needs no such call.
+    public void warnNear(String name, int limit, IntSupplier count) {
+        lowerLimits.add(() -> SizeWarning.ofCluster(name, count.getAsInt(), limit));
     }
 
     /// Changes a record, but only if the change can be saved. Use this method to create records and to grant
@@ -245,7 +256,18 @@ public final class ReplicatedMap<V> {
     }
 
     List<Alert> problems() {
-        return file.problems();
+        List<Alert> problems = new ArrayList<>(file.problems());
+        problems.addAll(sizeWarning());
+        for (AlertSource limit : lowerLimits) problems.addAll(limit.activeAlerts());
+        return problems;
+    }
+
+    private List<Alert> sizeWarning() {
+        // A type with a single record is always full.
+        if (type.maxRecords() == 1 || !SizeWarning.isNear(records.size(), type.maxRecords())) return List.of();
+        // Expired records are dropped when their room is needed.
+        long lasting = records.values().stream().filter(it -> !isExpired(it)).count();
+        return SizeWarning.ofCluster(type.name(), lasting, type.maxRecords());
     }
 
     Optional<Change> toSend(String key, boolean toGateway) {

@@ -29,6 +29,9 @@ public record View(
         List<NodeFacts> nodes,
         Map<NodeName, OtherNode> others,
         Set<NodeName> absent) {
+    /// A restarted node remembers at most this many members, and would not miss the others.
+    public static final int MAX_NODES = 200;
+
     public static final View EMPTY = new View(0, Map.of(), Map.of(), List.of());
 
     public View {

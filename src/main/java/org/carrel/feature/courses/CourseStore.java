@@ -38,6 +38,7 @@ public final class CourseStore {
             record.course(id).ifPresentOrElse(course -> byId.put(id, course), () -> byId.remove(id));
             courses = List.copyOf(byId.values());
         });
+        records.warnNear("planned-courses", MAX_COURSES, () -> courses.size());
     }
 
     private static boolean isValid(String id, CourseRecord record) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.AbsentMembers;
 import org.carrel.domain.membership.Candidate;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Invalid lines are ignored. At worst, this node has to discover its peers again.
 final class MembershipFile {
     private static final Logger log = LoggerFactory.getLogger(MembershipFile.class);
-    static final int MAX_PEERS = 200;
+    static final int MAX_PEERS = View.MAX_NODES;
     private static final int MAX_FILE_BYTES = 100_000;
 
     private final Path file;

@@ -146,5 +146,6 @@ class CourseStoreTest {
     void rejects_too_many_courses_and_suggests_the_next_step() throws Exception {
         for (int i = 0; i < CourseStore.MAX_COURSES; i++) one.courses.put(changed("c" + i, "Course", 1));
         assertThatThrownBy(() -> one.courses.put(STATISTICS)).hasMessageContaining("delete a course that has ended");
+        assertThat(one.store.activeAlerts()).singleElement().asString().contains("planned-courses");
     }
 }

@@ -77,6 +77,7 @@ public final class PublishedAppStore implements AlertSource {
         this.accounts = accounts;
         this.names = new ListedAccounts(accounts);
         records.subscribe(this::changed);
+        records.warnNear("published-items", PublishedApps.MAX_APPS, () -> all().size());
     }
 
     /// Ties the records of another type to their apps, so that deleting an app removes them.
