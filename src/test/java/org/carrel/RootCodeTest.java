@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class RootCodeTest {
     /// The starter's classes outside `launch/root` and `launch/protocol`, by package.
     private static final String SHARED_CLASSES = """
-        base: Alert AlertType BulkInputStream Closer Digests KeyedPermits MachineMemory Threads
+        base: Alert AlertType BulkInputStream Closer Digests KeyedPermits MachineMemory SizeWarning Threads
         base: Cadence Loop LoopFailures LoopGuard Trigger
         base/child: ChildProgram ChildTimeoutException OutputLines
         base/file: AtomicFile Durable FileModes FileTimeoutException FileTimeouts MountPoints WriteFault

@@ -35,6 +35,10 @@ public final class ExtraUids {
         return active.filter(range -> range.contains(uid)).isPresent();
     }
 
+    static int size() {
+        return active.map(range -> range.last() - range.first() + 1).orElse(0);
+    }
+
     /// Returns the range for a new assignment.
     /// @throws IOException if the machine has started to use a part of the range
     static Optional<UidRange> assignable() throws IOException {

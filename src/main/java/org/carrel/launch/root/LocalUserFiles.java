@@ -340,11 +340,15 @@ public final class LocalUserFiles implements UserFiles {
         trial.ifPresent(StorageTrialWatch::refresh);
         Optional<Alert> refusal = trial.flatMap(StorageTrialWatch::problem);
         try {
-            return identityOrOwnerProblem().or(() -> refusal);
+            return identityOrOwnerProblem().or(() -> refusal).or(this::uidWarning);
         } catch (IOException denied) {
             if (refusal.isEmpty()) throw denied;
             return refusal;
         }
+    }
+
+    private Optional<Alert> uidWarning() {
+        return uids.flatMap(Uids::sizeWarning);
     }
 
     private Optional<Alert> identityOrOwnerProblem() throws IOException {
@@ -364,6 +368,7 @@ public final class LocalUserFiles implements UserFiles {
         return timeouts.hungPaths(Duration.ZERO).isEmpty()
                 && ownerProblem.isEmpty()
                 && foreignHomes.isEmpty()
+                && uidWarning().isEmpty()
                 && trial.flatMap(StorageTrialWatch::problem).isEmpty();
     }
 

@@ -60,7 +60,8 @@ public final class StarterCommand {
 
     private static final List<String> JVM_OPTIONS = List.of(
             "-Xms8m",
-            "-Xmx96m",
+            // A listing of 50,000 homes needs this room. The heap grows only when it is needed.
+            "-Xmx256m",
             "-Xmn2m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",

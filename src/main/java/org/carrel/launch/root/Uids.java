@@ -12,12 +12,15 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import org.carrel.base.Alert;
+import org.carrel.base.SizeWarning;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.user.Owner;
@@ -61,7 +64,20 @@ public final class Uids {
     /// The cached assignments. The map is replaced and never modified.
     private volatile Map<Owner, Integer> uids = Map.of();
     private volatile FileTime readAt = FileTime.fromMillis(0);
+    /// The content of the files that `uids` equals. Comparing the content is far cheaper than parsing it, and
+    /// safer than trusting a modification time that a file server may cache.
+    private volatile Optional<Texts> loaded = Optional.empty();
+
+    private volatile int retiredCount;
     private final Set<Owner> releasing = new HashSet<>();
+
+    /// The content of the files for the first and the second range.
+    private record Texts(String first, String extra) {
+        static Texts read(Path file) throws IOException {
+            String first = Files.readString(file);
+            return new Texts(first, Files.exists(extraFile(file)) ? Files.readString(extraFile(file)) : "");
+        }
+    }
 
     /// The homes that the uids give access to.
     interface Homes {
@@ -177,8 +193,20 @@ public final class Uids {
         if (!Files.exists(file)) return;
         homes.verifyUidFile();
         readAt = Files.getLastModifiedTime(file);
-        uids = read(file);
+        Texts texts = Texts.read(file);
+        if (!loaded.equals(Optional.of(texts))) {
+            uids = parse(file, texts);
+            loaded = Optional.of(texts);
+        }
+        retiredCount = retiredLines().size();
         writeCopy();
+    }
+
+    /// Warns if few uids are left. This method never blocks.
+    Optional<Alert> sizeWarning() {
+        int limit = LAST - FIRST + 1 + ExtraUids.size();
+        return SizeWarning.ofNode("uids", uids.size() + retiredCount, limit).stream()
+                .findFirst();
     }
 
     /// Loads the uid assignments from this node's local copy, without accessing the file server. These assignments
@@ -187,6 +215,7 @@ public final class Uids {
         if (copy.isEmpty() || Files.notExists(copy.get())) return;
         try {
             uids = read(copy.get());
+            loaded = Optional.empty();
         } catch (IOException | IllegalArgumentException damaged) {
             log.warn(
                     "could not read this node's copy of the uid mapping file, so"
@@ -202,27 +231,31 @@ public final class Uids {
         Map<Owner, Integer> lasting = new TreeMap<>(uids);
         lasting.keySet().removeIf(Visitor.class::isInstance);
         try {
-            writeExtra(copy.get(), lasting);
+            writeExtra(copy.get(), text(lasting, true));
             replaceIfChanged(copy.get(), text(lasting, false));
         } catch (IOException full) {
             log.warn("could not write this node's copy of the uid mapping file reason={}", full.toString());
         }
     }
 
-    /// If a user is in both files, the second one applies, because its uid owns the user's home.
     private static Map<Owner, Integer> read(Path file) throws IOException {
-        Map<Owner, Integer> found = readOne(file, false);
-        if (Files.exists(extraFile(file))) found.putAll(readOne(extraFile(file), true));
+        return parse(file, Texts.read(file));
+    }
+
+    /// If a user is in both files, the second one applies, because its uid owns the user's home.
+    private static Map<Owner, Integer> parse(Path file, Texts texts) {
+        Map<Owner, Integer> found = parseOne(file, texts.first(), false);
+        found.putAll(parseOne(extraFile(file), texts.extra(), true));
         return found;
     }
 
-    private static Map<Owner, Integer> readOne(Path file, boolean isExtra) throws IOException {
+    private static Map<Owner, Integer> parseOne(Path file, String text, boolean isExtra) {
         Map<Owner, Integer> found = new TreeMap<>();
         Set<Integer> seen = new HashSet<>();
         int first = isExtra ? UidRange.MIN : FIRST;
         int last = isExtra ? Integer.MAX_VALUE : LAST;
         int number = 0;
-        for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
+        for (String line : text.lines().toList()) {
             number++;
             String[] fields = line.split(" ");
             require(fields.length == 2, file + " line " + number + ": expected \"user uid\"");
@@ -327,6 +360,11 @@ public final class Uids {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND,
                 StandardOpenOption.SYNC);
+        retiredCount = retiredLines().size();
+    }
+
+    private List<String> retiredLines() throws IOException {
+        return Files.exists(retiredFile(file)) ? Files.readAllLines(retiredFile(file)) : List.of();
     }
 
     private static Path extraFile(Path file) {
@@ -357,8 +395,7 @@ public final class Uids {
     private int chooseUid(Owner user) throws IOException {
         Set<Integer> taken = new HashSet<>(uids.values());
         taken.addAll(localUids());
-        if (Files.exists(retiredFile(file)))
-            Files.readAllLines(retiredFile(file)).forEach(uid -> taken.add(Integer.parseInt(uid)));
+        retiredLines().forEach(uid -> taken.add(Integer.parseInt(uid)));
         Map<Integer, Set<Owner>> onDisk = homes.usersByUid();
         for (Map.Entry<Integer, Set<Owner>> owner : onDisk.entrySet()) {
             int uid = owner.getKey();
@@ -415,31 +452,34 @@ public final class Uids {
     private void save(Map<Owner, Integer> next) throws IOException {
         // Carrel 0.17.0 does not read the second file, so it may have given one of its users another uid.
         if (Files.exists(file) && Files.exists(extraFile(file)))
-            for (Map.Entry<Owner, Integer> one : readOne(file, false).entrySet())
+            for (Map.Entry<Owner, Integer> one :
+                    parseOne(file, Files.readString(file), false).entrySet())
                 if (uids.getOrDefault(one.getKey(), FIRST) > LAST) markRetired(one.getValue());
-        writeExtra(file, next);
+        Texts texts = new Texts(text(next, false), text(next, true));
+        writeExtra(file, texts.extra());
         // Other nodes notice a change of either file by the time of this one.
-        AtomicFile.replace(file, text(next, false), "rw-r--r--");
+        AtomicFile.replace(file, texts.first().getBytes(StandardCharsets.UTF_8), "rw-r--r--");
         uids = next;
+        loaded = Optional.of(texts);
         writeCopy();
     }
 
-    private static void writeExtra(Path file, Map<Owner, Integer> uids) throws IOException {
-        byte[] text = text(uids, true);
-        if (text.length > 0 || Files.exists(extraFile(file))) replaceIfChanged(extraFile(file), text);
+    private static void writeExtra(Path file, String text) throws IOException {
+        if (!text.isEmpty() || Files.exists(extraFile(file))) replaceIfChanged(extraFile(file), text);
     }
 
-    private static void replaceIfChanged(Path file, byte[] text) throws IOException {
-        if (Files.notExists(file) || !Arrays.equals(Files.readAllBytes(file), text))
-            AtomicFile.replace(file, text, "rw-r--r--");
+    private static void replaceIfChanged(Path file, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        if (Files.notExists(file) || !Arrays.equals(Files.readAllBytes(file), bytes))
+            AtomicFile.replace(file, bytes, "rw-r--r--");
     }
 
-    private static byte[] text(Map<Owner, Integer> uids, boolean isExtra) {
+    private static String text(Map<Owner, Integer> uids, boolean isExtra) {
         StringBuilder text = new StringBuilder();
         uids.forEach((user, uid) -> {
             if ((uid > LAST) == isExtra)
                 text.append(user).append(' ').append(uid).append('\n');
         });
-        return text.toString().getBytes(StandardCharsets.UTF_8);
+        return text.toString();
     }
 }

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UidRange;
 import org.carrel.domain.user.UserId;
@@ -44,7 +46,7 @@ class ExtraUidsTest {
 
     @Test
     void the_second_range_follows_the_first_and_stays_out_of_the_file_that_older_nodes_read() throws IOException {
-        ExtraUids.activate(new Directories(temporary, temporary, Path.of("/run")).withExtraUids(Optional.of(RANGE)));
+        activate(RANGE);
         Files.write(
                 temporary.resolve("uids.retired"),
                 IntStream.range(Uids.FIRST + 1, Uids.FIRST_FOR_TRIALS)
@@ -75,6 +77,58 @@ class ExtraUidsTest {
         assertThat(accounts.of(ADA).uid()).isEqualTo(70_000);
         assertThat(accounts.cached(BEN)).isEmpty();
         assertThatThrownBy(() -> accounts.of(BEN)).hasMessageContaining("sessions.extra-uids");
+    }
+
+    @Test
+    void a_user_gets_a_uid_after_50000_earlier_users() throws IOException {
+        activate(new UidRange(RANGE.first(), RANGE.first() + 99_999));
+        int inFirstRange = Uids.FIRST_FOR_TRIALS - Uids.FIRST;
+        writeUsers("uids", Uids.FIRST, inFirstRange);
+        writeUsers("uids.extra", RANGE.first(), 50_000 - inFirstRange);
+        Uids uids = uids();
+
+        assertThat(uids.of(ADA)).isEqualTo(RANGE.first() + 50_000 - inFirstRange);
+        assertThat(uids.cached(new UserId("u" + Uids.FIRST))).contains(Uids.FIRST);
+        assertThat(uids.sizeWarning()).isEmpty();
+    }
+
+    @Test
+    void assigned_and_retired_uids_raise_a_warning_until_the_range_is_enlarged() throws IOException {
+        activate(RANGE);
+        writeUsers("uids", Uids.FIRST, 8_006);
+        Files.writeString(temporary.resolve("uids.retired"), "79000\n");
+        Uids uids = uids();
+        uids.open();
+        assertThat(uids.sizeWarning()).isEmpty();
+
+        uids.of(ADA);
+        assertThat(uids.sizeWarning().orElseThrow().what()).contains("uids", "8008", "10010");
+        activate(new UidRange(RANGE.first(), RANGE.first() + 999));
+        assertThat(uids.sizeWarning()).isEmpty();
+    }
+
+    @Test
+    void unchanged_files_are_not_parsed_again_but_a_change_of_either_file_is_noticed() throws IOException {
+        Uids uids = uids();
+        uids.of(ADA);
+        Map<Owner, Integer> before = uids.all();
+        uids.read();
+        assertThat(uids.all()).isSameAs(before);
+
+        Files.writeString(temporary.resolve("uids.extra"), "ben 700000000\n");
+        assertThat(uids.of(BEN)).isEqualTo(700_000_000);
+    }
+
+    private void activate(UidRange range) {
+        ExtraUids.activate(new Directories(temporary, temporary, Path.of("/run")).withExtraUids(Optional.of(range)));
+    }
+
+    private void writeUsers(String file, int firstUid, int count) throws IOException {
+        Files.write(
+                temporary.resolve(file),
+                IntStream.range(firstUid, firstUid + count)
+                        .mapToObj(uid -> "u" + uid + " " + uid)
+                        .toList());
     }
 
     private Uids uids() {
