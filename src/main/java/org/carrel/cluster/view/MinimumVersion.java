@@ -47,6 +47,13 @@ public enum MinimumVersion {
                 .toList();
     }
 
+    /// Returns whether another node is known to be too old, even if it is not responding.
+    public boolean isMissedByANode(View view) {
+        return view.others().values().stream()
+                .flatMap(node -> node.hint().stream())
+                .anyMatch(hint -> !isMetBy(hint.facts().version()));
+    }
+
     /// Returns whether another gateway is known to be too old, even if it is not responding.
     public boolean isMissedByAGateway(View view) {
         return view.others().values().stream()

@@ -13,7 +13,7 @@ import org.carrel.domain.user.Owner;
 /// Maps each user to their home node, as known to one node.
 /// @param entries at most `MAX_ENTRIES` entries
 public record HomeLocations(Map<Owner, Entry> entries) {
-    public static final int MAX_ENTRIES = 20_000;
+    public static final int MAX_ENTRIES = 100_000;
     public static final HomeLocations EMPTY = new HomeLocations(Map.of());
 
     /// The location of one home directory.

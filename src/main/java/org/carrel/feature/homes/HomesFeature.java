@@ -19,6 +19,7 @@ import org.carrel.cluster.Nodes;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.cluster.trust.Role;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
@@ -160,6 +161,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     private static void startLocal(
             NodeContext node, Closer closer, RunningNode running, HomeRegistry registry, LocalHomes homes) {
         ClusterServices cluster = running.cluster();
+        registry.followOlderNodes(() -> MinimumVersion.V0_18.isMissedByANode(cluster.views.current()));
         ProcessLauncher launcher = node.apps.processLauncher;
         // If a session is running on this node, its home is on this node, regardless of what was recorded before the
         // last shutdown. A pod or job has no home here, even if its app has since been changed to `engine: local`.
@@ -228,6 +230,8 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         HomeReconciler caretaker =
                 openCaretaker(node, closer, cluster.views, Optional.of(homes), Optional.of(replicator));
         node.extensions.provide(AlertSource.class, replicator);
+        AlertSource sizeWarning = replicas::sizeWarning;
+        node.extensions.provide(AlertSource.class, sizeWarning);
         running.sessions()
                 .metrics
                 .gauge(

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.file.AtomicFile;
@@ -35,15 +36,32 @@ public final class HomeRegistry implements HomeLocator {
     public static final String NAME_FILE = "node";
     /// The file that lists the nodes whose homes were restored to this disk, one per line.
     private static final String TAKEN_OVER_FILE = "taken-over";
+    /// Carrel 0.17.0 cannot list more locations, so the limit applies while such a node is a member.
+    static final int MAX_WITH_OLDER_NODES = 20_000;
 
     private final NodeName me;
     private final ReplicatedMap<HomeRecord> records;
     private final HomeOwners owners;
+    private volatile BooleanSupplier hasOlderNodes = () -> false;
 
     public HomeRegistry(NodeName me, ReplicatedStore store, Accounts accounts) throws IOException {
         this.me = me;
         this.records = store.map(HomeRecord.TYPE);
         this.owners = new HomeOwners(accounts);
+        records.warnNear(
+                "homes-before-upgrade",
+                MAX_WITH_OLDER_NODES,
+                () -> hasLowerLimit() ? records.all().size() : 0);
+    }
+
+    /// @param inCluster tests whether a node runs Carrel 0.17.0 or earlier. It must not block
+    public void followOlderNodes(BooleanSupplier inCluster) {
+        hasOlderNodes = inCluster;
+    }
+
+    /// If the cluster already has more locations, refusing another one would not help an older node.
+    private boolean hasLowerLimit() {
+        return records.all().size() <= MAX_WITH_OLDER_NODES && hasOlderNodes.getAsBoolean();
     }
 
     /// Records that the home directories of the nodes in `others` were restored to this disk. Carrel updates their
@@ -162,6 +180,9 @@ public final class HomeRegistry implements HomeLocator {
     /// effect even if a full disk prevents saving it.
     /// @throws IOException if the cluster has reached its limit of home directories
     Entry claim(Owner user) throws IOException {
+        if (records.all().size() == MAX_WITH_OLDER_NODES && storedEntry(user).isEmpty() && hasLowerLimit())
+            throw new IOException("the cluster has reached the limit of " + MAX_WITH_OLDER_NODES
+                    + " home directories for Carrel 0.17.0; upgrade all nodes");
         return records.enforce(user.value(), known -> {
                     long version = known.map(HomeRecord::version).orElse(0L) + 1;
                     return HomeRecord.of(new Entry(me, version, owners.current(user)));

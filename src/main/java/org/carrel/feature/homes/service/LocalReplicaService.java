@@ -18,6 +18,7 @@ import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.base.Loop;
+import org.carrel.base.SizeWarning;
 import org.carrel.base.Threads;
 import org.carrel.cluster.store.Cursor;
 import org.carrel.cluster.view.OtherNode;
@@ -150,6 +151,10 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
 
     private Optional<String> storageProblem() {
         return files.transferProblem().or(() -> reserve.problem(0));
+    }
+
+    public List<Alert> sizeWarning() {
+        return SizeWarning.ofNode("replicas", list.replicas().size(), ReplicaList.MAX_REPLICAS);
     }
 
     StoredReplicas stored() {

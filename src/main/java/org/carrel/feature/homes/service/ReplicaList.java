@@ -16,7 +16,6 @@ import java.util.function.Predicate;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.feature.homes.service.ReplicaService.Returned;
@@ -33,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /// For replicas, the directories on disk are authoritative; see `reconcile`. The replica lines describe replicas that
 /// an earlier version left without a label, and let that version find the replicas if an upgrade fails.
 final class ReplicaList {
+    /// The list of a node's replicas must fit into one response, and Carrel 0.17.0 accepts no longer list.
+    static final int MAX_REPLICAS = 20_000;
+
     private static final Logger log = LoggerFactory.getLogger(ReplicaList.class);
     private static final String REPLICA = "replica";
     private static final String RESTORED = "restored";
@@ -118,7 +120,7 @@ final class ReplicaList {
     /// Returns whether this node can store a replica for the user. The limit on the number of replicas applies only
     /// to new replicas.
     synchronized boolean hasRoomFor(Owner user) {
-        return replicas.containsKey(user) || replicas.size() < HomeLocations.MAX_ENTRIES;
+        return replicas.containsKey(user) || replicas.size() < MAX_REPLICAS;
     }
 
     /// Updates the list of replicas to match the directories on disk. An entry without a directory is removed. Such

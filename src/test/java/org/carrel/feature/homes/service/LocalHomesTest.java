@@ -91,6 +91,23 @@ class LocalHomesTest {
     }
 
     @Test
+    void the_limit_of_older_nodes_applies_until_they_are_upgraded() throws Exception {
+        LocalHomes homes = open(N1, false);
+        Map<Owner, HomeLocations.Entry> many = new HashMap<>();
+        for (int i = 0; i < HomeRegistry.MAX_WITH_OLDER_NODES; i++)
+            many.put(new UserId("u" + i), new HomeLocations.Entry(N2, 1));
+        homes.registry().merge(new HomeLocations(many));
+
+        homes.registry().followOlderNodes(() -> true);
+        homes.recordStart(NOTEBOOK);
+        assertThat(homes.registry().of(ADA)).isEmpty();
+
+        homes.registry().followOlderNodes(() -> false);
+        homes.recordStart(NOTEBOOK);
+        assertThat(homes.registry().of(ADA)).contains(N1);
+    }
+
+    @Test
     void no_session_with_files_starts_while_the_home_is_being_moved() throws Exception {
         LocalHomes homes = open(N1, false);
         homes.recordStart(NOTEBOOK);
