@@ -39,7 +39,8 @@ public final class BackupArchive {
     static final String MANIFEST = "manifest.json";
     static final String END = "end.json";
     public static final String KEY = "key.tar";
-    private static final int MAX_JSON_BYTES = 16 << 20;
+    /// `end.json` has at most about 260 bytes for each home, so this size is enough for 100,000 homes.
+    static final int MAX_JSON_BYTES = 32 << 20;
 
     private BackupArchive() {}
 

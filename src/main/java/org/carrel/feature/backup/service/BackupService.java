@@ -12,8 +12,9 @@ public interface BackupService {
     /// The maximum size of a piece.
     int MAX_PIECE_BYTES = 1 << 20;
 
-    /// The maximum number of backup parts per node. This allows one part per home directory, plus a few others.
-    int MAX_PARTS = 25_000;
+    /// The maximum number of backup parts that are accepted from another node. A node always lists all of its
+    /// parts, so that a longer list makes the backup fail visibly.
+    int MAX_PARTS = 200_000;
 
     Content content() throws IOException, InterruptedException;
 

@@ -24,6 +24,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.carrel.base.Digests;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -53,6 +54,8 @@ public record ClusterBackup(
     /// If a node fails to respond this many times in a row, the backup skips the rest of that node's data. Each
     /// further attempt could take minutes.
     private static final int MAX_UNANSWERED = 3;
+    /// Carrel 0.17.0 and earlier end their list of parts at this length, without a message.
+    static final int MAX_PARTS_OF_OLDER_NODE = 25_000;
 
     @Override
     public BackupOutcome write(OutputStream to) throws IOException, InterruptedException {
@@ -86,21 +89,31 @@ public record ClusterBackup(
             List<NodeEntry> announced = new ArrayList<>();
             contents.forEach((name, content) -> announced.add(new NodeEntry(
                     name.value(), content.version(), content.settings(), content.state(), content.parts())));
-            add(BackupArchive.MANIFEST, Json.bytes(new Manifest(BackupArchive.FORMAT, time.instant(), announced)));
+            addJson(BackupArchive.MANIFEST, new Manifest(BackupArchive.FORMAT, time.instant(), announced));
             if (key.isPresent()) addKey(key.get());
+            contents.forEach(this::reportShortenedList);
             for (Map.Entry<NodeName, Content> node : contents.entrySet())
                 addNode(node.getKey(), node.getValue().parts());
             reportHomesMovedSince(atStart);
             for (Map.Entry<NodeName, Content> node : contents.entrySet())
                 if (!node.getValue().sharedHomes()) reportAbsentHomes(node.getKey(), node.getValue(), atStart);
             BackupOutcome outcome = outcome();
-            add(BackupArchive.END, Json.bytes(new Trailer(complete, outcome.missing())));
+            addJson(BackupArchive.END, new Trailer(complete, outcome.missing()));
             tar.finish();
             return outcome;
         }
 
         private void add(String name, byte[] content) throws IOException {
             Tarballs.add(tar, name, content, time.instant());
+        }
+
+        /// Fails the backup if a restore would refuse it, so that it does not replace a usable backup.
+        private void addJson(String name, Object value) throws IOException {
+            byte[] json = Json.bytes(value);
+            if (json.length > BackupArchive.MAX_JSON_BYTES)
+                throw new IOException("the cluster has too many home directories for one backup; see"
+                        + " docs/guide/size.md, and delete the files of removed users");
+            add(name, json);
         }
 
         private BackupOutcome outcome() {
@@ -191,6 +204,12 @@ public record ClusterBackup(
                         return true;
                     }
                 }
+        }
+
+        private void reportShortenedList(NodeName node, Content content) {
+            if (content.parts().size() == MAX_PARTS_OF_OLDER_NODE && !MinimumVersion.V0_18.isMetBy(content.version()))
+                missingParts.add("some home directories on " + node + " may be missing, because its version of Carrel"
+                        + " lists only " + MAX_PARTS_OF_OLDER_NODE + " parts; upgrade the node");
         }
 
         private void reportNode(NodeName node, String cause) {

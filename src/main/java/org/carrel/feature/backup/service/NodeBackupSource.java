@@ -34,23 +34,25 @@ public record NodeBackupSource(
         implements NodeBackup.Source {
     @Override
     public Content content() throws IOException {
-        List<String> parts = new ArrayList<>(List.of(PartNames.FILES, PartNames.LEDGER));
-
         Set<Owner> present = new LinkedHashSet<>(homes.present());
-        for (Owner owner : present)
-            if (isBackedUp(owner) && parts.size() < BackupService.MAX_PARTS) parts.add(PartNames.home(owner));
+        List<String> parts = new ArrayList<>(partsFor(present));
         // A lost folder or home must fail as a whole part, so that the last backup with it is kept. Shared homes
         // have no recorded locations that would reveal the loss.
         if (settings.storage().sharedHomes().isPresent())
             for (StoredCopy copy : copies.all())
-                if ((isLostFolder(copy) || isLostHome(copy, present)) && parts.size() < BackupService.MAX_PARTS)
-                    parts.add(PartNames.home(copy.user()));
+                if (isLostFolder(copy) || isLostHome(copy, present)) parts.add(PartNames.home(copy.user()));
         return new Content(
                 ProgramVersion.current().number(),
                 settingsFile.toString(),
                 settings.stateDirectory().toString(),
                 settings.storage().sharedHomes().isPresent(),
                 parts);
+    }
+
+    static List<String> partsFor(Set<Owner> present) {
+        List<String> parts = new ArrayList<>(List.of(PartNames.FILES, PartNames.LEDGER));
+        for (Owner owner : present) if (isBackedUp(owner)) parts.add(PartNames.home(owner));
+        return parts;
     }
 
     private static boolean isLostFolder(StoredCopy copy) {

@@ -8,12 +8,15 @@ import org.carrel.peer.rpc.RemoteNode;
 /// Fetches the backup data of another node.
 public record RemoteBackup(RemoteNode node) implements BackupService {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// The node may have to list tens of thousands of homes on a file server.
+    private static final Duration CONTENT_TIMEOUT = Duration.ofSeconds(60);
     /// This timeout is long because the disk may be slow and the ledger must be copied before it is sent.
     private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(60);
 
     @Override
     public Content content() throws IOException, InterruptedException {
-        return node.callAndDecode(BackupCalls.CONTENT, new NodeMessages.Nothing(), TIMEOUT, RemoteBackup::validate);
+        return node.callAndDecode(
+                BackupCalls.CONTENT, new NodeMessages.Nothing(), CONTENT_TIMEOUT, RemoteBackup::validate);
     }
 
     @Override
@@ -27,7 +30,7 @@ public record RemoteBackup(RemoteNode node) implements BackupService {
                 BackupCalls.PIECE, new BackupCalls.PieceRequest(opened, number), PIECE_TIMEOUT, RemoteBackup::validate);
     }
 
-    private static Content validate(Content content) {
+    static Content validate(Content content) {
         if (content.parts().size() > MAX_PARTS) throw new IllegalArgumentException("the backup has too many parts");
         // Validate the names, because they become file names in the backup archive.
         for (String part : content.parts())
