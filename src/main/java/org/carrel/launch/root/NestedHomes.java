@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
@@ -23,6 +24,8 @@ import org.carrel.domain.user.UserId;
 record NestedHomes(Path homes, HomeLabels labels, SystemAccountMapping accounts, LocalHomeFiles.HomePaths paths) {
     /// The number of levels below the homes directory that are searched.
     private static final int MAX_DEPTH = 4;
+    /// The number of levels that are searched behind a symbolic link, which may lead to a large data directory.
+    private static final int MAX_DEPTH_BEHIND_LINK = 2;
 
     /// Returns each user's home. If a user's account cannot be looked up, the map has the default path, so
     /// that a backup reports the failure.
@@ -32,13 +35,14 @@ record NestedHomes(Path homes, HomeLabels labels, SystemAccountMapping accounts,
         if (accounts.isEmpty()) return found;
         Set<UserId> candidates = new LinkedHashSet<>();
         for (String name : labels.names()) if (UserId.isWellFormed(name)) candidates.add(new UserId(name));
-        search(homes, 1, candidates);
+        search(homes, MAX_DEPTH, candidates);
         for (UserId user : candidates) {
             if (known.contains(user)) continue;
             Path standard = homes.resolve(user.value());
             try {
                 Path home = paths.of(user);
-                if (!home.equals(standard) && Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) found.put(user, home);
+                // A home that is itself a link is listed too, so that the backup reports it.
+                if (!home.equals(standard) && Files.isDirectory(home)) found.put(user, home);
             } catch (IOException unknown) {
                 found.put(user, standard);
             }
@@ -47,19 +51,35 @@ record NestedHomes(Path homes, HomeLabels labels, SystemAccountMapping accounts,
     }
 
     /// Never enters a directory that belongs to a user, because the user controls its content.
-    private void search(Path directory, int depth, Set<UserId> candidates) throws IOException {
+    private void search(Path directory, int levels, Set<UserId> candidates) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
-                if (name.startsWith(".") || !Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) continue;
-                int uid = (int) Files.getAttribute(entry, "unix:uid", LinkOption.NOFOLLOW_LINKS);
-                if (uid < SystemAccounts.MIN_UID && depth < MAX_DEPTH) search(entry, depth + 1, candidates);
-                else if (depth > 1 && SystemAccounts.isInPersonalRange(uid))
+                OptionalInt owner = name.startsWith(".") ? OptionalInt.empty() : ownerOf(entry);
+                if (owner.isEmpty()) continue;
+                int uid = owner.getAsInt();
+                if (uid < SystemAccounts.MIN_UID && levels > 1) {
+                    int below = Files.isSymbolicLink(entry) ? Math.min(levels - 1, MAX_DEPTH_BEHIND_LINK) : levels - 1;
+                    search(entry, below, candidates);
+                } else if (!directory.equals(homes) && SystemAccounts.isInPersonalRange(uid))
                     accounts.userOf(name).ifPresent(candidates::add);
             }
         } catch (AccessDeniedException | NoSuchFileException closed) {
             // A file server may refuse root. The labels still name the users who have worked in Carrel.
         }
+    }
+
+    /// Returns the uid that owns a directory, or empty for any other file. A link is followed only if it
+    /// belongs to the system.
+    private static OptionalInt ownerOf(Path entry) throws IOException {
+        if (!Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && !Files.isSymbolicLink(entry))
+            return OptionalInt.empty();
+        int uid = (int) Files.getAttribute(entry, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+        if (uid >= SystemAccounts.MIN_UID) return OptionalInt.of(uid);
+        // An automount point belongs to root until a path leads through it. That access mounts the home, even
+        // if the file server then refuses root.
+        boolean isDirectory = Files.isDirectory(entry.resolve(".")) || Files.isDirectory(entry);
+        return isDirectory ? OptionalInt.of((int) Files.getAttribute(entry, "unix:uid")) : OptionalInt.empty();
     }
 
     /// Returns whether the directory only groups some of the homes, as `/home/staff` does. Such a directory is

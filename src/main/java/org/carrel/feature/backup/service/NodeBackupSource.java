@@ -7,8 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.ProgramVersion;
+import org.carrel.base.file.MountPoints;
 import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
 import org.carrel.domain.home.StoredCopy;
@@ -32,6 +35,8 @@ public record NodeBackupSource(
         LedgerSnapshots ledger,
         List<AttachedHomes> attached)
         implements NodeBackup.Source {
+    private static final int MAX_AUTOMOUNT_NOTES = 10;
+
     @Override
     public Content content() throws IOException {
         Set<Owner> present = new LinkedHashSet<>(homes.present());
@@ -97,11 +102,27 @@ public record NodeBackupSource(
             missing.add(
                     "the backup has no valid settings, because " + settingsFile + " has errors; see `carrel check`");
         for (AttachedHomes source : attached) missing.addAll(source.missingFromBackup());
+        Optional<Path> shared = settings.storage().sharedHomes();
+        if (shared.isPresent() && !settings.sessions().accounts().isEmpty())
+            missing.addAll(automountNotes(shared.get(), MountPoints.types()));
         settings.node()
                 .engine()
                 .ifPresent(engine -> missing.add(AttachedHomes.NOTE + "the homes of sessions on " + engine
                         + " are not stored on this node; back them up separately"));
         return missing;
+    }
+
+    /// An automounter may not list the homes that are not mounted, so only their labels lead to them.
+    /// @param mounts the file system type of each mount point
+    static List<String> automountNotes(Path homes, Map<String, String> mounts) {
+        return mounts.entrySet().stream()
+                .filter(mount -> mount.getValue().equals("autofs"))
+                .map(Map.Entry::getKey)
+                .filter(point -> (point + "/").startsWith(homes + "/"))
+                .limit(MAX_AUTOMOUNT_NOTES)
+                .map(point -> AttachedHomes.NOTE + point + " is an automount point, so the backup may lack the"
+                        + " homes there that were never used in Carrel; back them up on their file server")
+                .toList();
     }
 
     /// Writes a snapshot of the usage ledger. The ledger itself keeps changing during the backup.
