@@ -32,19 +32,26 @@ export async function sendBatch({ method, path, value, body, continueAfter }, ro
     await response.catch(({ status }) => (isStopped ||= status === 401 || continueAfter?.includes(status) === false));
     await onRow(row, response);
   };
-  const sendOne = (/** @type {Row} */ row) => send(method, request.path.split("{}").join(value(row)), method === "POST" ? (body ?? {}) : undefined);
+  const sendOne = (/** @type {Row} */ row) =>
+    send(method, request.path.split("{}").join(value(row)), method === "POST" ? (body ?? {}) : undefined);
   try {
     for (const part of split(rows, value, MAX_BYTES - new Blob([JSON.stringify(request)]).size)) {
       if (isStopped || signal?.aborted) return;
-      const stream = part.length > 1 && (await send("POST", `${ROOT}/batch`, { ...request, values: part.map(value) }, signal).catch(ignoreMissing));
+      const stream =
+        part.length > 1 &&
+        (await send("POST", `${ROOT}/batch`, { ...request, values: part.map(value) }, signal).catch(ignoreMissing));
       let count = 0;
       if (stream) {
         for await (const result of rowEvents(stream)) {
           count++;
-          await receive(part[result.index], answerOf(new Response(result.body || null, { status: result.status, headers: result.headers })));
+          await receive(
+            part[result.index],
+            answerOf(new Response(result.body || null, { status: result.status, headers: result.headers })),
+          );
         }
       } else {
-        while (count < part.length && !isStopped && !signal?.aborted) await receive(part[count], sendOne(part[count++]));
+        while (count < part.length && !isStopped && !signal?.aborted)
+          await receive(part[count], sendOne(part[count++]));
       }
       if (count < part.length && !isStopped) throw unreachable();
     }
@@ -94,7 +101,9 @@ function split(rows, value, maxBytes) {
 async function send(method, url, body, signal) {
   if (!new Headers(headersOf("application/json")).get("X-Carrel-Token")) await me();
   const headers = { ...headersOf("application/json"), Accept: "*/*" };
-  const response = await fetch(url, { method, headers, signal, body: body && JSON.stringify(body) }).catch(() => Promise.reject(unreachable()));
+  const response = await fetch(url, { method, headers, signal, body: body && JSON.stringify(body) }).catch(() =>
+    Promise.reject(unreachable()),
+  );
   return answerOf(response);
 }
 

@@ -167,8 +167,7 @@ class SignInServiceTest {
             TestRequest from = TestRequest.post("/sign-in").from(InetAddress.ofLiteral("127.0.1." + n));
             people.add(Thread.ofVirtual().start(() -> turnedAway.add(signIn(auth, name, from))));
         }
-        Await.until(
-                "the others have been refused", () -> turnedAway.size() == SignInService.MAX_WAITING_FOR_PROVIDERS);
+        Await.until("the others have been refused", () -> turnedAway.size() == SignInService.MAX_WAITING_FOR_PROVIDERS);
         assertThat(signIn(auth, "admin", TestRequest.post("/sign-in"))).isEqualTo(new Outcome.Success(ADMIN));
         answers.countDown();
         for (Thread each : people) each.join();

@@ -63,7 +63,8 @@ class CommandCostTest {
     private static List<String> install(Path release) throws IOException {
         Path program = Files.createDirectories(release.resolve("program"));
         Path script = Files.copy(Path.of("carrel"), release.resolve("carrel"), StandardCopyOption.COPY_ATTRIBUTES);
-        Files.createSymbolicLink(program.resolve("lib"), Path.of("target", "lib").toAbsolutePath());
+        Files.createSymbolicLink(
+                program.resolve("lib"), Path.of("target", "lib").toAbsolutePath());
         Files.copy(Path.of(ProgramJar.classPath().split(":", 2)[0]), program.resolve("carrel.jar"));
         return List.of("/usr/bin/env", "CARREL_JAVA_HOME=" + System.getProperty("java.home"), script.toString());
     }

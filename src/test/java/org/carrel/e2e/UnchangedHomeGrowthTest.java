@@ -55,7 +55,8 @@ class UnchangedHomeGrowthTest {
             carrel.start("ada", "desk", "open");
             run("chown", "-R", "--reference=" + home, library.toString());
             Path marker = Files.move(library, home.resolve("library")).resolve("marker");
-            Await.until("the first copy", TIMEOUT, () -> Files.exists(state.resolve("homes/.replica.ada/files/library")));
+            Await.until(
+                    "the first copy", TIMEOUT, () -> Files.exists(state.resolve("homes/.replica.ada/files/library")));
             // The first copy may have started too soon after the last change, which causes a second one.
             for (int cycle = 0; cycle < 2; cycle++) awaitRead(marker);
 
@@ -117,7 +118,9 @@ class UnchangedHomeGrowthTest {
         Instant deadline = Instant.now().plus(TIMEOUT);
         // `Await` would poll too rarely to catch each cycle at the same point.
         while (!accessTime(marker).isAfter(last)) {
-            assertThat(Instant.now()).as("a cycle reads the home (not visible with noatime)").isBefore(deadline);
+            assertThat(Instant.now())
+                    .as("a cycle reads the home (not visible with noatime)")
+                    .isBefore(deadline);
             Thread.sleep(10);
         }
     }

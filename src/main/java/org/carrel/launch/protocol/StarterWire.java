@@ -389,7 +389,8 @@ public final class StarterWire {
             case RECEIVE_BESIDE ->
                 new Request.ReceiveBeside(Owner.parse(text(in)), text(in), readBoolean(in), in.getLong());
             case FLUSH_HOME -> new Request.FlushHome(Owner.parse(text(in)));
-            case FINGERPRINT_HOME -> new Request.FingerprintHome(Owner.parse(text(in)), Duration.ofMillis(in.getLong()));
+            case FINGERPRINT_HOME ->
+                new Request.FingerprintHome(Owner.parse(text(in)), Duration.ofMillis(in.getLong()));
             case RESTORE_REPLICA -> new Request.RestoreReplica(Owner.parse(text(in)));
             case PRUNE_REPLICA ->
                 new Request.PruneReplica(Owner.parse(text(in)), readBoolean(in), Instant.ofEpochMilli(in.getLong()));

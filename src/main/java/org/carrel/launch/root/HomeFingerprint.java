@@ -42,9 +42,8 @@ final class HomeFingerprint {
         // Matching a path is faster without multibyte characters.
         ChildProgram.Result walk =
                 asOwner.apply(command).variable("LC_ALL", "C").run(TIMEOUT);
-        boolean isCertain = walk.status() == 0
-                && walk.errors().isEmpty()
-                && walk.output().matches("[0-9a-f]{64} +-\n");
+        boolean isCertain =
+                walk.status() == 0 && walk.errors().isEmpty() && walk.output().matches("[0-9a-f]{64} +-\n");
         return isCertain ? walk.output().substring(0, HomeLabel.FINGERPRINT_CHARACTERS) : "";
     }
 

@@ -91,11 +91,13 @@ class ToolbarPagesTest {
 
     @Test
     void the_toolbar_and_the_portal_name_the_same_cached_folder() throws IOException {
-        String version = Json.readTree(ada.send(at("GET", "/.carrel/state").fetch()).body())
+        String version = Json.readTree(
+                        ada.send(at("GET", "/.carrel/state").fetch()).body())
                 .path("filesVersion")
                 .asText();
         assertThat(text(ada.visit("http://localhost:8080/"))).contains("src=\"/web/" + version + "/home.js\"");
-        Answer.Whole file = ada.send(at("GET", "/.carrel/web/" + version + "/bar.css").fetch());
+        Answer.Whole file =
+                ada.send(at("GET", "/.carrel/web/" + version + "/bar.css").fetch());
         assertThat(header(file, "Cache-Control")).contains("immutable");
     }
 

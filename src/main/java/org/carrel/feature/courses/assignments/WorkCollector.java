@@ -218,8 +218,8 @@ final class WorkCollector implements AssignmentScheduler.Job {
         Optional<Baseline> baseline = baselines.find(assignment);
         requireActive(assignment);
         StringBuilder summary = new StringBuilder(BYTE_ORDER_MARK + StudentFolder.SUMMARY_HEADER);
-        Map<CourseMember, StudentFolder> byName =
-                new TreeMap<>(Comparator.comparing((CourseMember it) -> it.user().value()));
+        Map<CourseMember, StudentFolder> byName = new TreeMap<>(
+                Comparator.comparing((CourseMember it) -> it.user().value()));
         byName.putAll(folders);
         byName.forEach((student, folder) -> {
             folder.compareWith(baseline);
