@@ -83,6 +83,7 @@ class RootCodeTest {
                         "copy.pl",
                         "editor-state.pl",
                         "files.pl",
+                        "hidden-changes.pl",
                         "workspace.sh");
     }
 

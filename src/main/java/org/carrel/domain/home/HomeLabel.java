@@ -23,18 +23,30 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
     public static final int FINGERPRINT_CHARACTERS = 32;
     private static final int MAX_MISSING_CHARACTERS = 500;
 
-    /// The transfer of a home directory to its replica. Both times use the clock of the replica's node.
+    /// The transfer of a home directory to its replica. `at` and `verified` use the replica node's clock.
     /// @param at when the transfer started
     /// @param verified when the contents of all files were last compared with the home directory
     /// @param missing the files that could not be read; usually empty
     /// @param fingerprint the home's fingerprint just before the transfer, or an empty string if it is unknown. An
     ///     invalid value counts as unknown
-    public record Transfer(NodeName from, Instant at, Instant verified, String missing, String fingerprint) {
+    /// @param changesUntil the time on the sender's clock before which all changes were copied, even those that
+    ///     kept a file's size and modification time
+    public record Transfer(
+            NodeName from,
+            Instant at,
+            Instant verified,
+            String missing,
+            String fingerprint,
+            Optional<Instant> changesUntil) {
         public Transfer {
             missing = missing.substring(0, Math.min(missing.length(), MAX_MISSING_CHARACTERS))
                     .replaceAll("\\s+", " ");
             if (fingerprint.length() != FINGERPRINT_CHARACTERS
                     || !fingerprint.chars().allMatch(HexFormat::isHexDigit)) fingerprint = "";
+        }
+
+        public Transfer(NodeName from, Instant at, Instant verified, String missing, String fingerprint) {
+            this(from, at, verified, missing, fingerprint, Optional.empty());
         }
 
         public Transfer(NodeName from, Instant at, Instant verified, String missing) {
@@ -47,7 +59,16 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
         }
 
         public Transfer withMissing(String files) {
-            return new Transfer(from, at, verified, files, fingerprint);
+            return new Transfer(from, at, verified, files, fingerprint, changesUntil);
+        }
+
+        public Transfer withChangesUntil(Instant time) {
+            return new Transfer(from, at, verified, missing, fingerprint, Optional.of(time));
+        }
+
+        /// Describes a transfer that may have skipped changes since the given time, so it confirms no fingerprint.
+        public Transfer withDoubtSince(Optional<Instant> time) {
+            return new Transfer(from, at, verified, missing, "", time);
         }
     }
 
@@ -99,7 +120,10 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
                 + lineage.map(history -> "lineage " + history.text() + "\n").orElse("")
                 + transfer.map(last -> "from " + last.from() + "\nat " + last.at() + "\nverified " + last.verified()
                                 + "\nmissing " + last.missing() + "\n"
-                                + (last.fingerprint().isEmpty() ? "" : "fingerprint " + last.fingerprint() + "\n"))
+                                + (last.fingerprint().isEmpty() ? "" : "fingerprint " + last.fingerprint() + "\n")
+                                + last.changesUntil()
+                                        .map(until -> "changes-until " + until + "\n")
+                                        .orElse(""))
                         .orElse("");
     }
 
@@ -121,7 +145,8 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
                                 time(fields.getOrDefault("at", "")),
                                 time(fields.getOrDefault("verified", "")),
                                 fields.getOrDefault("missing", ""),
-                                fields.getOrDefault("fingerprint", ""))));
+                                fields.getOrDefault("fingerprint", ""),
+                                Optional.ofNullable(fields.get("changes-until")).map(HomeLabel::time))));
     }
 
     private static Instant time(String text) {

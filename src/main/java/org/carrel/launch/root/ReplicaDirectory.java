@@ -37,6 +37,7 @@ import org.carrel.domain.user.Owner;
 /// | `former/<milliseconds>` | a link to the snapshot that was the replica of that time |
 /// | `incomplete/<inode>` | marks a version that lacks unreadable files; renaming keeps the inode |
 /// | `incoming` | a transfer in progress |
+/// | `basis` | during a transfer, hard links to the files of the replica that have no hidden changes |
 /// | `complete` | a finished transfer that is about to become `files` |
 /// | `returned` | files that are on their way into the user's home on this node |
 /// | `older/<date>` | old versions of files, left by an earlier Carrel release |
@@ -45,6 +46,7 @@ import org.carrel.domain.user.Owner;
 public record ReplicaDirectory(Path root, Owner user, boolean separateUids, LocalHomeFiles.Owners owners) {
     public static final String CURRENT = "files";
     static final String INCOMING = "incoming";
+    static final String BASIS = "basis";
     static final String RETURNED = "returned";
     private static final String FORMER = "former";
     private static final String INCOMPLETE = "incomplete";
@@ -71,7 +73,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     }
 
     /// Creates an empty directory for a transfer.
-    /// @param name `INCOMING` or `RETURNED`
+    /// @param name `INCOMING`, `BASIS` or `RETURNED`
     Path prepare(String name) throws IOException, InterruptedException {
         Path directory = root.resolve(name);
         delete(directory);
@@ -159,6 +161,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         deleteExpiredLinks();
         deleteExpiredMarks();
         delete(root.resolve(INCOMING));
+        delete(root.resolve(BASIS));
         delete(root.resolve(RETURNED));
         Path older = root.resolve("older");
         if (Files.exists(older)) run("exec find \"$1\" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} +", older);

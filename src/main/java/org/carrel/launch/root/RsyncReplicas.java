@@ -1,5 +1,6 @@
 package org.carrel.launch.root;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,8 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.carrel.base.Threads;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
 import org.carrel.domain.home.HomeLabel;
@@ -25,6 +30,8 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;
+import org.carrel.launch.root.HiddenChanges.Action;
+import org.carrel.launch.root.HiddenChanges.Plan;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +47,10 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
     private static final int MAX_COMPARED_FOLDERS = 19;
     /// How long rsync may keep running after the other end has closed the connection.
     private static final Duration EXIT_GRACE_PERIOD = Duration.ofSeconds(5);
+
+    /// The replicas whose last transfer had extra work for hidden changes, and did not finish. The next transfer
+    /// leaves out that work, so that a home that is too large for it is still replicated.
+    private static final Set<Path> UNFINISHED = ConcurrentHashMap.newKeySet();
 
     /// The exit status for a partial transfer, in which some files could not be read. Source: rsync(1), "EXIT
     /// VALUES".
@@ -113,7 +124,10 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
     public void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         if (copy.kind() != Kind.HELD) {
-            serve(existingHome(user), user, from, to);
+            Path home = existingHome(user);
+            BufferedInputStream requests = new BufferedInputStream(from);
+            HiddenChanges.answer(home, asOwner(user, home), requests, to);
+            serve(home, user, requests, to);
             return;
         }
         try (HomesDirectory.Unsealed held = homes.unseal(copy, user)) {
@@ -131,14 +145,15 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
     @Override
     public String fingerprint(Owner user, Duration minAge) throws IOException, InterruptedException {
         Path home = existingHome(user);
+        return HomeFingerprint.of(home, minAge, asOwner(user, home));
+    }
+
+    private Function<List<String>, ChildProgram> asOwner(Owner user, Path home) throws IOException {
         boolean isFolder = homes.hasMembers(user);
         List<String> prefix = isFolder ? FolderFiles.asMember(home, owners.of(user)) : List.of();
         OptionalInt uid = isFolder ? OptionalInt.empty() : homes.replica(user).uid();
-        return HomeFingerprint.of(
-                home,
-                minAge,
-                command -> UserProgram.describe(
-                        uid, Stream.concat(prefix.stream(), command.stream()).toList()));
+        return command -> UserProgram.describe(
+                uid, Stream.concat(prefix.stream(), command.stream()).toList());
     }
 
     private Path existingHome(Owner user) throws IOException {
@@ -218,14 +233,25 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
             previous = previous.with(label.accountOnly());
         // With -F, users can exclude more files in a `.rsync-filter`.
         List<String> options = new ArrayList<>(List.of("-F"));
-        if (previous.exists()) options.add("--link-dest=" + replica.current());
-        if (previous.exists() && transfer.verified().equals(transfer.at())) options.add("--checksum");
+        boolean isVerifying = transfer.verified().equals(transfer.at());
+        Optional<Instant> since = changesSince(previous, transfer);
         // A node's copy of its own home has no lineage. The disk reserve is checked as bytes arrive, so rsync must not
         // rebuild a large file from a small delta.
         if (label.lineage().isEmpty()) options.add("--whole-file");
         Path incoming = replica.prepare(ReplicaDirectory.INCOMING);
+        Path basis = replica.root().resolve(ReplicaDirectory.BASIS);
         try {
-            String missing = receive(user, incoming, bytesPerSecond, options, from, to);
+            InputStream data = new BufferedInputStream(from);
+            // Only a sender that offers a fingerprint understands the request.
+            Plan plan = transfer.fingerprint().isEmpty() || UNFINISHED.contains(replica.root())
+                    ? Plan.NONE
+                    : HiddenChanges.ask(replica, isVerifying ? Optional.empty() : since, data, to);
+            if (plan.action() != Action.NOTHING) UNFINISHED.add(replica.root());
+            if (previous.exists()) {
+                options.add("--link-dest=" + (plan.action() == Action.USE_BASIS ? basis : replica.current()));
+                if (isVerifying || plan.action() == Action.COMPARE_ALL) options.add("--checksum");
+            }
+            String missing = receive(user, incoming, bytesPerSecond, options, data, to);
             if (!missing.isEmpty() && previous.exists()) replica.run(KEEP_UNREADABLE, replica.current(), incoming);
             // Do not replace a replica with an empty home. A sender that reports a lineage has already checked this,
             // but earlier Carrel versions do neither.
@@ -237,10 +263,22 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
                         + " is empty, so Carrel kept the existing replica instead of overwriting it");
             replica.markIncomplete(incoming, !missing.isEmpty());
             Durable.flushTrees(List.of(replica.root()));
-            homes.commit(previous, label.with(transfer.withMissing(missing)), transfer.at());
+            Transfer done = plan.until().map(transfer::withChangesUntil).orElse(transfer.withDoubtSince(since));
+            homes.commit(previous, label.with(done.withMissing(missing)), transfer.at());
+            UNFINISHED.remove(replica.root());
         } finally {
             replica.delete(incoming);
+            replica.delete(basis);
         }
+    }
+
+    /// Returns the time from which the replica may lack hidden changes, if it is known. The time of another sender
+    /// says nothing about this sender's files.
+    private static Optional<Instant> changesSince(StoredCopy previous, Transfer next) {
+        if (!previous.exists()) return Optional.empty();
+        return previous.label()
+                .transfer()
+                .flatMap(last -> last.changesUntil().map(at -> last.from().equals(next.from()) ? at : Instant.EPOCH));
     }
 
     @Override

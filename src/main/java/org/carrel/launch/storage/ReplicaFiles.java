@@ -37,8 +37,9 @@ public interface ReplicaFiles {
     /// Receives a home directory from another node, and atomically replaces this node's replica. The previous
     /// replica becomes a snapshot. A failed transfer leaves the replica unchanged and leaves no files behind.
     ///
-    /// Normally, a file with the same size and modification time counts as unchanged. To compare the contents of
-    /// all files, set `verified` to the same time as `at` in `label.transfer()`.
+    /// A file with the same size and modification time counts as unchanged. If `label.transfer()` has a
+    /// fingerprint, the file's change time must also be older than the previous transfer. To compare the contents
+    /// of all files, set `verified` to the same time as `at`.
     /// @param label the label of the new replica
     void receive(Owner user, HomeLabel label, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException;

@@ -7,12 +7,16 @@ import static org.carrel.support.Needs.Thing.RSYNC;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.MappedByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy.Kind;
@@ -170,6 +175,91 @@ class ReplicasTest {
         assertThat(older.resolve("gone")).hasContent("deleted by mistake");
         assertThat(Files.isSameFile(older.resolve("same"), replica.resolve("files/same")))
                 .isTrue();
+    }
+
+    /// Replicates the home directory as a sender that can list its changed files.
+    private void copyWithFingerprint() throws Exception {
+        HomeLabel label = HomeLabel.NONE
+                .with(Lineage.start(UUID.randomUUID()))
+                .with(new HomeLabel.Transfer(TRANSFER.from(), NOW, Instant.EPOCH, "", "a".repeat(32)));
+        between((files, from, to) -> {
+            files.receive(ADA, label, FAST, from, to);
+            return true;
+        });
+    }
+
+    private static Path writeWithOldTime(Path file, String text) throws IOException {
+        Files.createDirectories(file.resolve("..").normalize());
+        return Files.setLastModifiedTime(Files.writeString(file, text), FileTime.from(NOW));
+    }
+
+    @Test
+    void content_that_keeps_its_size_and_time_reaches_the_replica_and_leaves_the_snapshot_alone() throws Exception {
+        String name = "a folder/line\n*";
+        writeWithOldTime(home.resolve(name), "x = 1");
+        Files.write(home.resolve("large"), new byte[1 << 20]);
+        copyWithFingerprint();
+        // Beside a large file, the changed file is sent again.
+        Files.delete(home.resolve("large"));
+        writeWithOldTime(home.resolve(name), "x = 2");
+        copyWithFingerprint();
+        assertThat(replica.resolve("files").resolve(name)).hasContent("x = 2");
+        assertThat(replica.resolve("snapshots/20260102-100000-000").resolve(name))
+                .hasContent("x = 1");
+        assertThat(replica.resolve("basis")).doesNotExist();
+    }
+
+    @Test
+    void a_large_hidden_change_is_compared_and_equal_files_stay_shared() throws Exception {
+        writeWithOldTime(home.resolve("data"), "1".repeat(1 << 16));
+        writeWithOldTime(home.resolve("same"), "stored once");
+        copyWithFingerprint();
+        writeWithOldTime(home.resolve("data"), "2".repeat(1 << 16));
+        copyWithFingerprint();
+        assertThat(replica.resolve("files/data")).hasSameBinaryContentAs(home.resolve("data"));
+        assertThat(Files.getAttribute(replica.resolve("files/same"), "unix:nlink"))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void a_second_write_to_a_mapped_page_reaches_the_replica() throws Exception {
+        Path data = Files.writeString(home.resolve("data"), "0");
+        try (FileChannel file = FileChannel.open(data, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            MappedByteBuffer page = file.map(FileChannel.MapMode.READ_WRITE, 0, 1);
+            page.put(0, (byte) '1');
+            copyWithFingerprint();
+            page.put(0, (byte) '2');
+            copyWithFingerprint();
+        }
+        assertThat(replica.resolve("files/data")).hasContent("2");
+    }
+
+    @Test
+    void a_transfer_without_a_list_leaves_the_hidden_change_to_the_next_one() throws Exception {
+        writeWithOldTime(home.resolve("note"), "x = 1");
+        copyWithFingerprint();
+        writeWithOldTime(home.resolve("note"), "x = 2");
+        copy();
+        copyWithFingerprint();
+        assertThat(replica.resolve("files/note")).hasContent("x = 2");
+    }
+
+    @Test
+    void the_basis_lacks_only_hidden_changes_and_no_link_is_followed() throws Exception {
+        Path previous = root.resolve("previous");
+        Path basis = Files.createDirectory(root.resolve("basis"));
+        writeWithOldTime(previous.resolve("large"), "0".repeat(1 << 16));
+        Path hidden = writeWithOldTime(previous.resolve("note"), "x = 1");
+        Path real = writeWithOldTime(home.resolve("note"), "x = 2");
+        Files.createSymbolicLink(previous.resolve("link"), home);
+        String entry = "5 " + NOW.getEpochSecond() + " ./";
+        ChildProgram.Result result = ChildProgram.of(PerlScript.command("hidden-changes.pl", previous, basis))
+                .input(entry + "note\0" + entry + "link/note\0" + entry + "large\0")
+                .run(Duration.ofMinutes(1));
+        assertThat(result.status()).isEqualTo(201);
+        assertThat(basis.toFile().list()).containsExactlyInAnyOrder("large", "link");
+        assertThat(real).exists();
+        assertThat(hidden).exists();
     }
 
     @Test

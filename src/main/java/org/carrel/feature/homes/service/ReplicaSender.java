@@ -3,6 +3,7 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import org.carrel.base.BytePipe;
 import org.carrel.base.Threads;
 import org.carrel.domain.home.HomeLabel;
@@ -22,11 +23,14 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
     /// The coarsest timestamps of any file system have steps of two seconds.
     private static final Duration MIN_CHANGE_AGE = Duration.ofSeconds(3);
 
-    /// Returns the home's fingerprint, or an empty string if there is any doubt. The home is then copied, and the
-    /// copy reports a lasting problem.
+    /// Returns the home's fingerprint. In case of doubt, the result matches no replica, so the home is copied.
+    ///
+    /// The receiver asks for changed files only if it gets a fingerprint. The result is therefore empty only if the
+    /// request failed, as it does with an older starter, which could not list those files either.
     static String fingerprint(ReplicaFiles files, Owner user) throws InterruptedException {
         try {
-            return files.fingerprint(user, MIN_CHANGE_AGE);
+            String found = files.fingerprint(user, MIN_CHANGE_AGE);
+            return found.isEmpty() ? UUID.randomUUID().toString().replace("-", "") : found;
         } catch (IOException failed) {
             log.debug("could not check a home directory for changes user={} cause={}", user, failed.toString());
             return "";

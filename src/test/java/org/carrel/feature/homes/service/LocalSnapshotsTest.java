@@ -6,7 +6,9 @@ import static org.carrel.feature.homes.service.HomeClusterFixture.LIMITS;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +92,19 @@ class LocalSnapshotsTest {
         assertThat(cluster.replicaNode()).isNotSameAs(node);
         assertThat(savedTexts()).containsExactly("first", "second");
         assertThat(cluster.filesOf(ADA)).containsExactly("note=second");
+    }
+
+    @Test
+    void a_change_that_keeps_the_size_and_time_of_a_file_is_saved() throws Exception {
+        node.writeInSession("note", "one");
+        round();
+        Path note = node.home(ADA).resolve("note");
+        FileTime time = Files.getLastModifiedTime(note);
+        node.writeInSession("note", "two");
+        Files.setLastModifiedTime(note, time);
+        snapshots.schedule(ADA);
+        round();
+        assertThat(savedTexts()).containsExactlyInAnyOrder("one", "two");
     }
 
     @Test
