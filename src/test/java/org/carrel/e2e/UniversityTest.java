@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -18,6 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.carrel.api.BatchRequest;
+import org.carrel.api.BatchRow;
+import org.carrel.base.json.Json;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
@@ -38,6 +43,7 @@ class UniversityTest {
     private static final int PARALLEL_REQUESTS = 6;
     private static final int PROGRESS_EVERY = 100;
     private static final Duration POLL_PAUSE = Duration.ofSeconds(2);
+    private static final String EVENT_DATA = "data: ";
     private static final Pattern TICKET = Pattern.compile("\"ticket\":\"[^\"]+\"");
 
     private ThreeMachines machines;
@@ -110,12 +116,20 @@ class UniversityTest {
         }
     }
 
+    /// Stops the sessions with one request (ADR 156).
     private void stop(List<String> ids) throws Exception {
-        inParallel("stops requested", ids.size(), PARALLEL_REQUESTS, number -> {
-            HttpResponse<String> answer =
-                    machines.node(1).send("admin", "DELETE", "/api/v1/sessions/" + ids.get(number), "");
-            assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 299);
-        });
+        BatchRequest batch = new BatchRequest("DELETE", "/api/v1/sessions/{}", ids, null, null);
+        HttpResponse<String> answer = machines.node(1).send("admin", "POST", "/api/v1/batch", Json.text(batch));
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        List<Integer> stopped = new ArrayList<>();
+        for (String line : answer.body().lines().toList()) {
+            if (!line.startsWith(EVENT_DATA)) continue;
+            byte[] data = line.substring(EVENT_DATA.length()).getBytes(StandardCharsets.UTF_8);
+            BatchRow row = Json.readResponse(data, BatchRow.class);
+            assertThat(row.status()).as(row.body()).isEqualTo(200);
+            stopped.add(row.index());
+        }
+        assertThat(stopped).as("the rows with a result").hasSameSizeAs(ids).doesNotHaveDuplicates();
     }
 
     /// Waits until exactly this many sessions have not ended, and all of them are ready.
