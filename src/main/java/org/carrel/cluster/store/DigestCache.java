@@ -7,14 +7,17 @@ import java.util.function.Supplier;
 /// Keeps a map's digests until the map changes, because a restarted node compares the map with every peer.
 final class DigestCache {
     private final Map<Variant, BucketDigests> results = new HashMap<>();
-    private long revision = -1;
+    private State state = new State(-1, 0);
+
+    /// @param expired the number of expired records, which changes with the clock and without a new revision
+    record State(long revision, long expired) {}
 
     private record Variant(boolean withSecrets, int buckets) {}
 
     /// Computes under this object's lock, so that concurrent callers share the work.
-    synchronized BucketDigests get(long current, boolean withSecrets, int buckets, Supplier<BucketDigests> compute) {
-        if (current != revision) results.clear();
-        revision = current;
+    synchronized BucketDigests get(State current, boolean withSecrets, int buckets, Supplier<BucketDigests> compute) {
+        if (!current.equals(state)) results.clear();
+        state = current;
         return results.computeIfAbsent(new Variant(withSecrets, buckets), _ -> compute.get());
     }
 }

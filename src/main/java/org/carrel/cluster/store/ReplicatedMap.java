@@ -191,8 +191,11 @@ public final class ReplicatedMap<V> {
     }
 
     private boolean isExpired(V value) {
-        Instant end = type.keepUntil().apply(value);
-        return !store.now().isBefore(end);
+        return isExpiredAt(store.now(), value);
+    }
+
+    private boolean isExpiredAt(Instant now, V value) {
+        return !now.isBefore(type.keepUntil().apply(value));
     }
 
     private void publish(Map<String, V> changed) {
@@ -281,10 +284,14 @@ public final class ReplicatedMap<V> {
 
     /// Returns digests that include every change that is already in the log. Writers do not wait for them.
     BucketDigests digests(boolean toGateway, int buckets) {
-        return digestCache.get(revision(), toGateway, buckets, () -> {
+        long revision = revision();
+        Instant now = store.now();
+        long expired =
+                records.values().stream().filter(it -> isExpiredAt(now, it)).count();
+        return digestCache.get(new DigestCache.State(revision, expired), toGateway, buckets, () -> {
             Map<String, V> values = new HashMap<>();
             records.forEach((key, value) -> {
-                if (!isExpired(value)) values.put(key, asSent(value, toGateway));
+                if (!isExpiredAt(now, value)) values.put(key, asSent(value, toGateway));
             });
             return BucketDigests.of(values, buckets);
         });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -90,6 +91,19 @@ class StoreComparisonTest {
         catchUp();
         atFollower.forget((key, _) -> key.equals("key7"));
         assertThat(catchUp()).contains("key7");
+    }
+
+    @Test
+    void a_record_that_seemed_expired_under_a_wrong_clock_is_sent_after_the_correction() throws Exception {
+        Instant end = clock.instant().plusSeconds(60);
+        RecordType<Integer> expiring =
+                RecordType.of("expiring", Integer.class, Math::max, 10).keptUntil(_ -> end);
+        sender.map(expiring).update("revoked", _ -> 1);
+        follower.map(expiring);
+        clock.advance(Duration.ofDays(1));
+        assertThat(catchUp()).doesNotContain("revoked");
+        clock.advance(Duration.ofDays(-1));
+        assertThat(catchUp()).containsExactly("revoked");
     }
 
     @Test
