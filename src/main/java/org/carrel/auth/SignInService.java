@@ -167,6 +167,7 @@ public final class SignInService {
     private Outcome authenticate(Credentials credentials, InetAddress from) throws InterruptedException {
         boolean anyUnreachable = false;
         boolean isWrongForAlias = false;
+        boolean mayBeWrong = false;
         for (Authenticator authenticator : authenticators) {
             Duration permitTimeout = anyUnreachable ? Duration.ZERO : PROVIDER_PERMIT_TIMEOUT;
             switch (authenticateWith(authenticator, credentials, permitTimeout)) {
@@ -200,16 +201,17 @@ public final class SignInService {
                     logRefusal(credentials.name(), authenticator.name(), from, reason);
                     return new Outcome.Blocked(bar);
                 }
-                case Verdict.Unreachable(var reason) -> {
+                case Verdict.Unreachable(var reason, var mayHaveChecked) -> {
                     logRefusal(credentials.name(), authenticator.name(), from, reason);
                     anyUnreachable = true;
+                    if (mayHaveChecked) mayBeWrong = true;
                 }
                 case Verdict.WrongForAlias() -> isWrongForAlias = true;
                 case Verdict.UnknownUser() -> {}
             }
         }
-        // An unreachable provider has checked nothing, but its outage must not allow free guesses for an alias.
-        if (isWrongForAlias || !anyUnreachable) loginThrottle.failed(credentials.name(), from);
+        // An attempt during an outage is free only if nobody has checked the password.
+        if (isWrongForAlias || mayBeWrong || !anyUnreachable) loginThrottle.failed(credentials.name(), from);
         if (anyUnreachable) return new Outcome.Unreachable();
         LOG.warn(
                 "sign-in refused user={} from={} cause=unknown", nameForLog(credentials.name()), from.getHostAddress());

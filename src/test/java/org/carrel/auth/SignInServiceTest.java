@@ -34,6 +34,7 @@ class SignInServiceTest {
     Path directory;
 
     private final CountDownLatch answers = new CountDownLatch(1);
+    private volatile boolean receivesPasswords;
 
     private static final class UsersFile implements Authenticator {
         @Override
@@ -67,7 +68,7 @@ class SignInServiceTest {
         @Override
         public Verdict authenticate(Credentials credentials) throws InterruptedException {
             answers.await();
-            return new Verdict.Unreachable("it took too long");
+            return new Verdict.Unreachable("it took too long", receivesPasswords);
         }
 
         @Override
@@ -148,6 +149,16 @@ class SignInServiceTest {
         TestRequest request = TestRequest.post("/sign-in");
         for (int n = 0; n < LoginThrottle.FREE_PER_USER; n++) service.attempt(ALIAS, "wrong", request);
         assertThat(service.attempt(ALIAS, "wrong", request)).isInstanceOf(Outcome.Throttled.class);
+    }
+
+    @Test
+    void a_password_that_a_directory_received_and_did_not_answer_counts_as_a_guess() throws Exception {
+        receivesPasswords = true;
+        SignInService service = withUnreachableDirectory();
+        TestRequest request = TestRequest.post("/sign-in");
+        for (int n = 0; n < LoginThrottle.FREE_PER_USER; n++)
+            assertThat(service.attempt("ada", "any", request)).isInstanceOf(Outcome.Unreachable.class);
+        assertThat(service.attempt("ada", "any", request)).isInstanceOf(Outcome.Throttled.class);
     }
 
     private SignInService withUnreachableDirectory() throws Exception {

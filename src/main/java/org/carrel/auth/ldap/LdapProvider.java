@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.auth.PasswordProvider;
 import org.carrel.auth.ldap.LdapUserSearch.Found;
 import org.carrel.config.LdapSettings;
@@ -43,16 +44,20 @@ public final class LdapProvider implements PasswordProvider {
     @Override
     public Verdict authenticate(Credentials credentials) {
         if (credentials.password().isEmpty()) return new Verdict.Rejected("no password");
+        AtomicBoolean isPasswordSent = new AtomicBoolean();
         try {
-            return servers.execute(connection -> checkCredentials(connection, credentials));
+            return servers.execute(connection -> checkCredentials(connection, credentials, isPasswordSent));
         } catch (LDAPException failed) {
-            return new Verdict.Unreachable(LdapFailures.describe(failed));
+            return new Verdict.Unreachable(LdapFailures.describe(failed), isPasswordSent.get());
         }
     }
 
-    private Verdict checkCredentials(LDAPConnection connection, Credentials credentials) throws LDAPException {
+    private Verdict checkCredentials(LDAPConnection connection, Credentials credentials, AtomicBoolean isPasswordSent)
+            throws LDAPException {
         LdapUserSearch userSearch = new LdapUserSearch(settings, connection);
-        return switch (userSearch.findByName(credentials.name())) {
+        Found found = userSearch.findByName(credentials.name());
+        isPasswordSent.set(true);
+        return switch (found) {
             case Found.Nobody() -> {
                 LdapPasswordCheck.check(connection, decoyDn(), credentials.password());
                 yield new Verdict.UnknownUser();

@@ -66,7 +66,8 @@ public final class PamProvider implements PasswordProvider {
                 case PASSWORD_EXPIRED -> new Verdict.Blocked(Restriction.PASSWORD, response.reason());
                 case CLOSED -> new Verdict.Blocked(Restriction.ACCOUNT, response.reason());
                 case OF_THE_SYSTEM -> new Verdict.UnknownUser();
-                case UNAVAILABLE -> new Verdict.Unreachable(response.reason());
+                // One module may have rejected the password before the next module failed.
+                case UNAVAILABLE -> new Verdict.Unreachable(response.reason(), true);
             };
         } finally {
             permits.release();
