@@ -27,8 +27,10 @@ final class LoginThrottle {
     private final InstantSource clock;
     private final Counters users = new Counters(FREE_PER_USER);
     private final Counters addresses = new Counters(FREE_PER_ADDRESS);
-    /// Each name's share of an address's count. These counters delay nobody.
+    /// The part of an address's count that each name's right password can take back. These counters delay nobody.
     private final Counters shares = new Counters(Integer.MAX_VALUE);
+    /// All wrong passwords for each name from each address, including the forgiven ones.
+    private final Counters totals = new Counters(Integer.MAX_VALUE);
 
     /// @param notBefore the earliest time of the next check
     private record Failures(int count, Instant last, Instant notBefore) {}
@@ -63,7 +65,10 @@ final class LoginThrottle {
         Instant now = clock.instant();
         users.add(userKey(user), now);
         addresses.add(ClientNetwork.of(address), now);
-        shares.add(shareKey(user, address), now);
+        String key = shareKey(user, address);
+        totals.add(key, now);
+        // Without a limit, a script that signs in often would clear the guesses of an attacker at its address.
+        if (totals.get(key, now).count() <= FREE_PER_USER) shares.add(key, now);
     }
 
     synchronized void resetUser(String user) {
@@ -71,7 +76,7 @@ final class LoginThrottle {
     }
 
     /// Takes the wrong passwords for a name off the address's count, after the right password has come from the
-    /// same address. They were typing errors, and an attacker gains nothing by guessing a known password.
+    /// same address. Only the first `FREE_PER_USER` of them are taken for typing errors.
     synchronized void forgive(String user, InetAddress address) {
         String key = shareKey(user, address);
         addresses.subtract(

@@ -63,6 +63,16 @@ class LoginThrottleTest {
     }
 
     @Test
+    void a_user_who_signs_in_often_does_not_clear_the_guesses_from_the_same_address() {
+        for (int i = 0; i < LoginThrottle.FREE_PER_USER + LoginThrottle.FREE_PER_ADDRESS; i++) {
+            loginThrottle.resetUser(ADA);
+            loginThrottle.forgive(ADA, here);
+            fail(ADA, here);
+        }
+        assertThat(loginThrottle.remainingWait(ADA, here)).isPresent();
+    }
+
+    @Test
     void failures_expire_after_fifteen_minutes_without_a_wrong_password() {
         for (int i = 0; i < 30; i++) {
             fail(ADA, here);
