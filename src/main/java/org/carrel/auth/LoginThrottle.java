@@ -23,6 +23,10 @@ final class LoginThrottle {
     static final Duration MAX_WAIT = Duration.ofSeconds(60);
     static final Duration RESET_AFTER = Duration.ofMinutes(15);
     static final int MAX_KEYS = 20_000;
+    /// After this many sign-ins, an address is taken to be shared by a class.
+    static final int MIN_SIGN_INS_OF_A_CLASS = 20;
+    /// The sign-ins of a class wait in the queue for a delay of their address that ends within this time.
+    static final Duration MAX_QUEUED_WAIT = Duration.ofSeconds(16);
 
     private final InstantSource clock;
     private final Counters users = new Counters(FREE_PER_USER);
@@ -31,6 +35,8 @@ final class LoginThrottle {
     private final Counters shares = new Counters(Integer.MAX_VALUE);
     /// All wrong passwords for each name from each address, including the forgiven ones.
     private final Counters totals = new Counters(Integer.MAX_VALUE);
+    /// The successful sign-ins from each address.
+    private final Counters signIns = new Counters(Integer.MAX_VALUE);
 
     /// @param notBefore the earliest time of the next check
     private record Failures(int count, Instant last, Instant notBefore) {}
@@ -48,11 +54,27 @@ final class LoginThrottle {
                 .filter(Duration::isPositive);
     }
 
-    /// Returns how many checks from the address may run at once. Even if all of them fail, none has skipped a
-    /// delay.
+    /// Returns whether an attempt should wait in the queue for its delay to end, instead of being refused. This
+    /// applies if the delay is short, and is probably due to the typing errors of classmates.
+    synchronized boolean isWorthWaiting(String user, InetAddress address) {
+        Instant now = clock.instant();
+        String network = ClientNetwork.of(address);
+        return signIns.get(network, now).count() >= MIN_SIGN_INS_OF_A_CLASS
+                && !users.get(userKey(user), now).notBefore().isAfter(now)
+                && !addresses.get(network, now).notBefore().isAfter(now.plus(MAX_QUEUED_WAIT));
+    }
+
+    /// Returns how many checks from the address may run at once, which is none during a delay. Even if all of them
+    /// fail, none has skipped a delay.
     synchronized int allowedChecks(InetAddress address) {
-        Failures failures = addresses.get(ClientNetwork.of(address), clock.instant());
-        return Math.max(1, FREE_PER_ADDRESS - failures.count());
+        Instant now = clock.instant();
+        Failures failures = addresses.get(ClientNetwork.of(address), now);
+        return failures.notBefore().isAfter(now) ? 0 : Math.max(1, FREE_PER_ADDRESS - failures.count());
+    }
+
+    /// Records a successful sign-in. It changes no limit and no delay.
+    synchronized void signedIn(InetAddress address) {
+        signIns.add(ClientNetwork.of(address), clock.instant());
     }
 
     /// Returns whether wrong passwords for this name count against the address.

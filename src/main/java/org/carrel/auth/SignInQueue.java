@@ -31,6 +31,9 @@ final class SignInQueue {
     /// Allows one thread to work off a full queue at a fifth of a second for each hash.
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    /// No event marks the end of a delay, so the waiting attempts look for it at this interval.
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
     private static final Outcome BUSY = new Outcome.Busy(Duration.ofSeconds(2));
 
     private final LoginThrottle throttle;
@@ -83,12 +86,23 @@ final class SignInQueue {
         Attempt attempt = new Attempt(name, from, isAbandoned);
         try {
             enter(attempt);
-            if (!attempt.decided.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) return BUSY;
+            if (!awaitDecision(attempt)) return BUSY;
             Outcome refusal = attempt.refusal;
             return refusal == null ? check.run() : refusal;
         } finally {
             leave(attempt);
         }
+    }
+
+    private boolean awaitDecision(Attempt attempt) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        long left = timeout.toNanos();
+        while (!attempt.decided.await(Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS)) {
+            left = timeout.toNanos() - (System.nanoTime() - startNanos);
+            if (left <= 0) return false;
+            startChecks();
+        }
+        return true;
     }
 
     synchronized int waiting() {
@@ -111,12 +125,12 @@ final class SignInQueue {
             removeFromLine(attempt);
             return;
         }
-        // The waiting guesses must not outlast a delay that this check has started.
+        // If this check has started a delay, only the attempts of a class may stay.
         if (throttle.remainingWait(attempt.name, attempt.from).isPresent()) refusePointlessAttempts();
         startChecks();
     }
 
-    private void startChecks() {
+    private synchronized void startChecks() {
         while (running.size() < MAX_RUNNING) {
             Optional<Attempt> next = findNext();
             if (next.isEmpty()) return;
@@ -145,10 +159,11 @@ final class SignInQueue {
         return checks < Math.min(MAX_RUNNING_PER_ADDRESS, throttle.allowedChecks(attempt.from));
     }
 
-    /// Refuses the attempt if it is throttled, or if its client has disconnected.
+    /// Refuses the attempt if it is throttled and should not wait, or if its client has disconnected.
     private boolean refuseIfPointless(Attempt attempt) {
         Optional<Duration> wait = throttle.remainingWait(attempt.name, attempt.from);
-        if (wait.isPresent()) attempt.refuse(new Outcome.Throttled(wait.get()));
+        if (wait.isPresent() && !throttle.isWorthWaiting(attempt.name, attempt.from))
+            attempt.refuse(new Outcome.Throttled(wait.get()));
         else if (attempt.isAbandoned.getAsBoolean()) attempt.refuse(BUSY);
         return attempt.refusal != null;
     }

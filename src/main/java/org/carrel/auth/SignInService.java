@@ -251,6 +251,7 @@ public final class SignInService {
 
     private Outcome completeSignIn(Account account, Authenticator authenticator, InetAddress from) {
         LOG.info("signed in user={} from={} by={}", account.user(), from.getHostAddress(), authenticator.name());
+        loginThrottle.signedIn(from);
         onSignIn.accept(account.user());
         return new Outcome.Success(account);
     }

@@ -73,6 +73,14 @@ class LoginThrottleTest {
     }
 
     @Test
+    void a_class_does_not_wait_in_the_queue_for_the_delay_of_a_name() {
+        for (int i = 0; i < LoginThrottle.MIN_SIGN_INS_OF_A_CLASS; i++) loginThrottle.signedIn(here);
+        for (int i = 0; i < LoginThrottle.FREE_PER_USER; i++) fail(ADA, here);
+        assertThat(loginThrottle.isWorthWaiting(ADA, here)).isFalse();
+        assertThat(loginThrottle.isWorthWaiting("ben", here)).isTrue();
+    }
+
+    @Test
     void failures_expire_after_fifteen_minutes_without_a_wrong_password() {
         for (int i = 0; i < 30; i++) {
             fail(ADA, here);

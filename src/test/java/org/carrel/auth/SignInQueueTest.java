@@ -26,12 +26,15 @@ class SignInQueueTest {
     private static final Outcome RIGHT = new Outcome.Refused("right", "stands for any right password");
     private static final Outcome WRONG = new Outcome.InvalidCredentials();
 
-    private final LoginThrottle throttle = new LoginThrottle(new TestClock());
+    private final TestClock clock = new TestClock();
+    private final LoginThrottle throttle = new LoginThrottle(clock);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     /// Each permit lets one check end.
     private final Semaphore mayEnd = new Semaphore(0);
     /// The checks that have started, as `name@address`.
     private final List<String> checked = new CopyOnWriteArrayList<>();
+    /// The names whose wrong passwords have been counted.
+    private final List<String> mistyped = new CopyOnWriteArrayList<>();
 
     private final AtomicBoolean isAbandoned = new AtomicBoolean();
     private SignInQueue queue = new SignInQueue(throttle, SignInQueue.MAX_WAITING, SignInQueue.TIMEOUT);
@@ -56,6 +59,32 @@ class SignInQueueTest {
     void simultaneous_guesses_from_one_address_stop_at_the_limit() throws Exception {
         atOnce(n -> "user" + n, WRONG);
         assertThat(checked).hasSize(LoginThrottle.FREE_PER_ADDRESS);
+    }
+
+    @Test
+    void a_class_waits_out_the_delay_for_its_typing_errors() throws Exception {
+        for (int n = 0; n < LoginThrottle.MIN_SIGN_INS_OF_A_CLASS; n++) throttle.signedIn(CAMPUS);
+        mayEnd.release(2 * CLASS_SIZE);
+        List<Future<Outcome>> attempts = new ArrayList<>();
+        for (int n = 0; n < CLASS_SIZE; n++) attempts.add(submit("user" + n, CAMPUS, n % 10 == 0 ? WRONG : RIGHT));
+        Await.until("the address is delayed", () -> mistyped.size() >= LoginThrottle.FREE_PER_ADDRESS);
+        Await.until("all have arrived", () -> arrived() == CLASS_SIZE);
+        for (String name : mistyped) attempts.add(enter(name, CAMPUS));
+        assertThat(mistyped).hasSize(LoginThrottle.FREE_PER_ADDRESS);
+        clock.advance(Duration.ofSeconds(1));
+        for (Future<Outcome> attempt : attempts) assertThat(attempt.get()).isIn(RIGHT, WRONG);
+    }
+
+    @Test
+    void guesses_from_the_address_of_a_class_wait_for_each_delay_and_are_refused_at_a_long_one() throws Exception {
+        for (int n = 0; n < LoginThrottle.MIN_SIGN_INS_OF_A_CLASS; n++) throttle.signedIn(CAMPUS);
+        for (int n = 0; n < LoginThrottle.FREE_PER_ADDRESS + 4; n++) throttle.failed("user" + n, CAMPUS);
+        mayEnd.release(2);
+        List<Future<Outcome>> guesses = List.of(submit("ada", CAMPUS, WRONG), submit("ben", CAMPUS, WRONG));
+        Await.until("both are waiting", () -> queue.waiting() == 2);
+        clock.advance(LoginThrottle.MAX_QUEUED_WAIT);
+        assertThat(List.of(guesses.getFirst().get(), guesses.getLast().get()))
+                .containsExactlyInAnyOrder(WRONG, new Outcome.Throttled(Duration.ofSeconds(32)));
     }
 
     @Test
@@ -133,7 +162,12 @@ class SignInQueueTest {
         SignInQueue.Check check = () -> {
             checked.add(name + "@" + from.getHostAddress());
             mayEnd.acquire();
-            if (result.equals(WRONG)) throttle.failed(name, from);
+            if (result.equals(WRONG)) {
+                throttle.failed(name, from);
+                mistyped.add(name);
+            } else {
+                throttle.forgive(name, from);
+            }
             return result;
         };
         return threads.submit(() -> queue.run(name, from, isAbandoned::get, check));
