@@ -109,7 +109,11 @@ public record OwnAccountResources(
         if (file.find(user).isPresent()) throw definedInFileError(apiCall);
         if (users.confirmsByRedirect(user))
             throw apiCall.refuse(409, "you sign in through an identity provider; change your password there");
-        return switch (users.setPassword(user, PasswordHash.of(password))) {
+        PasswordHash hash = PasswordHash.of(password);
+        // The hash may have waited behind others, while an administrator reset the password or signed the user out.
+        if (!apiCall.request().isStillAllowed())
+            throw apiCall.refuse(403, "your permissions changed while the request was in progress");
+        return switch (users.setPassword(user, hash)) {
             case Outcome.Done(var changed) -> {
                 audit.note(Entry.of(EventType.PASSWORD_CHANGED, user, Entry.OK)
                         .with("user", changed.user())

@@ -3,13 +3,17 @@ package org.carrel.feature.users;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
+import org.carrel.base.http.Request;
 import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.base.http.RequestHead;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -179,6 +183,27 @@ class UserResourcesTest {
                     .isEqualTo(400);
         assertThat(fixture.send(own.with("Authorization", basic("chef"))).status())
                 .isEqualTo(409);
+    }
+
+    private record Revoked(RequestHead head, Optional<Principal> principal, AuthMethod authMethod, InputStream body)
+            implements Request {
+        @Override
+        public boolean isStillAllowed() {
+            return false;
+        }
+    }
+
+    @Test
+    void a_user_who_is_signed_out_while_the_new_password_is_hashed_does_not_change_it() throws Exception {
+        TestRequest own = TestRequest.post(ApiProtocol.OWN_PASSWORD)
+                .json(GOOD)
+                .as("ada")
+                .with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
+                .with(ApiProtocol.CSRF_HEADER, RestApiFixture.CSRF);
+        Answer.Whole answer =
+                (Answer.Whole) fixture.api.answer(new Revoked(own, own.principal(), own.authMethod(), own.body()));
+        assertThat(answer.status()).isEqualTo(403);
+        assertThat(RestApiFixture.body(answer).path("detail").asText()).contains("permissions changed");
     }
 
     @Test
