@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
+import org.carrel.base.http.Request;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
@@ -372,6 +373,28 @@ class PagesTest {
                 assertThat(feed.closed.await(10, TimeUnit.SECONDS)).isTrue();
                 client.close();
             }
+        }
+    }
+
+    @Test
+    void a_waiting_page_learns_that_its_client_has_disconnected() throws Exception {
+        BlockingQueue<Request> waiting = new LinkedBlockingQueue<>();
+        CountDownLatch mayAnswer = new CountDownLatch(1);
+        try (GatewayFixture stage = new GatewayFixture().withPortal(request -> {
+            request.body().readAllBytes();
+            waiting.add(request);
+            mayAnswer.await();
+            return Answer.text(200, "late");
+        })) {
+            Request received;
+            try (RawClient client = stage.client()) {
+                client.send(head(stage, "POST /x", "Content-Length: 5\r\n") + "hello");
+                received = waiting.take();
+                assertThat(received.isAbandoned()).isFalse();
+            }
+            Await.until(received::isAbandoned);
+        } finally {
+            mayAnswer.countDown();
         }
     }
 

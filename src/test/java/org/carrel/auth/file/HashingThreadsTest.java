@@ -26,6 +26,9 @@ class HashingThreadsTest {
         PasswordHash hash = PasswordHash.of("the first password");
         assertThat(hash.matches("another password")).isFalse();
         assertThat(hash.matches("the first password")).isTrue();
+        PasswordHash fromFreshMemory = new PasswordHash(
+                "$argon2id$v=19$m=8,t=1,p=1$YS1zYWx0LWZvci10ZXN0cw$CG+BBDbbgWu2/UPAtmXkjXHzxWI9N77lbMMadFoJOK8");
+        assertThat(fromFreshMemory.matches("three-quiet-desks")).isTrue();
         assertThat(HashingThreads.memory()).isSameAs(memory);
     }
 }

@@ -62,6 +62,28 @@ class AccountIdentityTest {
     }
 
     @Test
+    void an_invitation_that_becomes_invalid_while_the_password_is_hashed_creates_no_user() throws Exception {
+        Duration lifetime = Duration.ofDays(1);
+        UserInvitations slow = new UserInvitations(
+                one.auth.signer(),
+                one.users,
+                one.auth.groupInvitations(),
+                _ -> false,
+                _ -> {
+                    // The name is checked after the invitation, and before the hash.
+                    clock.advance(lifetime);
+                    return false;
+                },
+                _ -> Optional.empty(),
+                (_, _) -> false,
+                clock);
+        String link = slow.createForGroup("class", 30, lifetime).code();
+        assertThat(slow.accept(link, "ada", "a student's own password"))
+                .isInstanceOf(UserInvitations.Outcome.Refused.class);
+        assertThat(one.users.user(ADA)).isEmpty();
+    }
+
+    @Test
     void a_new_user_with_a_removed_name_inherits_no_tokens_sign_ins_or_resources() throws Exception {
         AccountId leaver = add(one, ADA, "leaver");
         TestRequest token = one.token(ADA);

@@ -228,7 +228,9 @@ class PamProviderTest extends AuthenticatorContract {
                         + "\naccount required pam_permit.so\n");
         try (PamProcess crashing = PamProcess.open(service)) {
             assertThat(providerFor(crashing).authenticate(new Credentials(ACCOUNT, "crash")))
-                    .isInstanceOf(Verdict.Unreachable.class);
+                    .isInstanceOfSatisfying(
+                            Verdict.Unreachable.class,
+                            it -> assertThat(it.mayHaveChecked()).isTrue());
             assertThat(providerFor(crashing).authenticate(new Credentials(ACCOUNT, PASSWORD)))
                     .isInstanceOf(Verdict.ExternallyAuthenticated.class);
         }
