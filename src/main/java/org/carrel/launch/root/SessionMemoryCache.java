@@ -11,11 +11,14 @@ import java.util.function.LongUnaryOperator;
 import org.carrel.domain.session.SessionId;
 
 /// Measures the proportional set size (PSS) of sessions. The kernel walks all pages of a process for this, which takes
-/// milliseconds for R. A result is therefore reused until one of the session's processes gains or loses a page, or any
-/// session starts or ends. This class is thread-safe.
+/// milliseconds for R. A result is therefore reused until one of the session's processes gains or loses a page, or
+/// enough sessions have started or ended. This class is thread-safe.
 final class SessionMemoryCache {
     /// The PSS also changes when another process maps or releases a shared page, so every result expires.
     static final Duration MAX_AGE = Duration.ofMinutes(1);
+    /// On average, one start or end expires at most this many results. The more sessions share a page, the less
+    /// one of them changes the others' shares.
+    static final int READINGS_PER_CHANGE = 20;
 
     private final LongUnaryOperator pssOfProcess;
     private final LongSupplier nanoTime;
@@ -39,7 +42,7 @@ final class SessionMemoryCache {
         long changes = last == null ? startsAndEnds.incrementAndGet() : startsAndEnds.get();
         long now = nanoTime.getAsLong();
         if (last != null
-                && last.startsAndEnds() == changes
+                && (changes - last.startsAndEnds()) * READINGS_PER_CHANGE < readings.size()
                 && now - last.nanos() < MAX_AGE.toNanos()
                 && last.pages().equals(pages)) return last.bytes();
         long bytes = 0;

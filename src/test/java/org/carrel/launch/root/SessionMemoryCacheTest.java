@@ -44,6 +44,23 @@ class SessionMemoryCacheTest {
         assertThat(memory.bytesOf(SESSION, IDLE)).isEqualTo(3);
     }
 
+    @Test
+    void among_many_sessions_only_several_starts_cause_a_new_measurement() {
+        for (int i = 1; i < 2 * SessionMemoryCache.READINGS_PER_CHANGE; i++) start(i);
+        assertThat(memory.bytesOf(SESSION, IDLE)).isEqualTo(2);
+        start(101);
+        assertThat(memory.bytesOf(SESSION, IDLE)).isEqualTo(2);
+        start(102);
+        start(103);
+        assertThat(memory.bytesOf(SESSION, IDLE)).isEqualTo(3);
+    }
+
+    private void start(int number) {
+        byte[] id = new byte[10];
+        id[0] = (byte) number;
+        memory.bytesOf(SessionId.of(id), List.of());
+    }
+
     private static List<ProcStat> process(int faults, int resident) {
         String line =
                 "7 (R) S 1 7 7 0 -1 4194304 %d 0 0 0 3 1 0 0 20 0 1 0 4711 5992448 %d 0".formatted(faults, resident);
