@@ -79,8 +79,8 @@ public final class LocalProcessControl implements ProcessControl {
         this.cgroupWriter = new LocalCgroupWriter(directories, this.cgroups);
         this.boot = Proc.bootId();
         this.names = names;
-        this.otherUsers = new OtherUsers(directories, uids);
         SessionUids sessionUids = new SessionUids(directories);
+        this.otherUsers = new OtherUsers(directories, uids, sessionUids);
         this.ports = uids.map(all -> new PrivatePorts(directories, all, sessionUids));
         this.removal = new UserFileDeleter(apart);
         this.finder = new ProcessFinder(directories, sessionUids, boot);

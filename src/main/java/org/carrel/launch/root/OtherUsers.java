@@ -1,9 +1,6 @@
 package org.carrel.launch.root;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// Names the users of a `NamedUsersFile` in a session, and the session's user in theirs (docs/adr/0152).
 /// Users with a system account are skipped, because the machine already names them.
 /// @param uids the uid assignments, if each user has a separate uid
-record OtherUsers(Directories directories, Optional<Uids> uids) {
+record OtherUsers(Directories directories, Optional<Uids> uids, SessionUids sessions) {
     private static final Logger log = LoggerFactory.getLogger(OtherUsers.class);
 
     /// Returns the passwd lines of the listed users, by uid. This method assigns no uid, and does not block.
@@ -38,15 +35,10 @@ record OtherUsers(Directories directories, Optional<Uids> uids) {
         try {
             PasswdOverlay.append(session, String.join("", entries.values()));
             if (!Uids.isInCarrelRange(user.uid())) return;
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(directories.sessions())) {
-                for (Path directory : all) {
-                    String id = String.valueOf(directory.getFileName());
-                    if (!SessionId.isWellFormed(id)) continue;
-                    SessionDirectory other = SessionDirectory.of(directories, new SessionId(id));
-                    if (entries.containsKey(other.uid().orElse(-1)))
-                        PasswdOverlay.append(other, PasswdFiles.otherUser(user.name(), user.uid()));
-                }
-            }
+            String line = PasswdFiles.otherUser(user.name(), user.uid());
+            for (Map.Entry<SessionId, Integer> other : sessions.current().entrySet())
+                if (entries.containsKey(other.getValue()))
+                    PasswdOverlay.append(SessionDirectory.of(directories, other.getKey()), line);
         } catch (IOException failed) {
             log.warn("could not add user names to sessions user={} reason={}", user.name(), failed.toString());
         }

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.base.file.AtomicFile;
-import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,9 +81,7 @@ public final class PrivatePorts {
 
     private Set<Integer> sessionUids() throws IOException {
         Set<Integer> found = new HashSet<>(sessions.current().values());
-        uids.all().forEach((owner, uid) -> {
-            if (owner.is(Owner.Role.SERVICE)) found.remove(uid);
-        });
+        found.removeIf(uids::isOfService);
         return found;
     }
 

@@ -63,6 +63,7 @@ public final class Uids {
     private final OptionalInt trialUid;
     /// The cached assignments. The map is replaced and never modified.
     private volatile Map<Owner, Integer> uids = Map.of();
+    private volatile Set<Integer> serviceUids = Set.of();
     private volatile FileTime readAt = FileTime.fromMillis(0);
     /// The content of the files that `uids` equals. Comparing the content is far cheaper than parsing it, and
     /// safer than trusting a modification time that a file server may cache.
@@ -195,11 +196,23 @@ public final class Uids {
         readAt = Files.getLastModifiedTime(file);
         Texts texts = Texts.read(file);
         if (!loaded.equals(Optional.of(texts))) {
-            uids = parse(file, texts);
+            use(parse(file, texts));
             loaded = Optional.of(texts);
         }
         retiredCount = retiredLines().size();
         writeCopy();
+    }
+
+    private void use(Map<Owner, Integer> next) {
+        Set<Integer> services = new HashSet<>();
+        for (Map.Entry<Owner, Integer> one : next.entrySet())
+            if (one.getKey().is(Owner.Role.SERVICE)) services.add(one.getValue());
+        serviceUids = services;
+        uids = next;
+    }
+
+    boolean isOfService(int uid) {
+        return serviceUids.contains(uid);
     }
 
     /// Warns if few uids are left. This method never blocks.
@@ -214,7 +227,7 @@ public final class Uids {
     void readCopy() {
         if (copy.isEmpty() || Files.notExists(copy.get())) return;
         try {
-            uids = read(copy.get());
+            use(read(copy.get()));
             loaded = Optional.empty();
         } catch (IOException | IllegalArgumentException damaged) {
             log.warn(
@@ -459,7 +472,7 @@ public final class Uids {
         writeExtra(file, texts.extra());
         // Other nodes notice a change of either file by the time of this one.
         AtomicFile.replace(file, texts.first().getBytes(StandardCharsets.UTF_8), "rw-r--r--");
-        uids = next;
+        use(next);
         loaded = Optional.of(texts);
         writeCopy();
     }

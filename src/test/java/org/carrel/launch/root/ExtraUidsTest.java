@@ -119,6 +119,19 @@ class ExtraUidsTest {
         assertThat(uids.of(BEN)).isEqualTo(700_000_000);
     }
 
+    @Test
+    void the_uids_of_services_follow_every_change_of_the_assignments() throws IOException {
+        Owner service = Owner.Role.SERVICE.of("db");
+        Uids uids = uids();
+        int uid = uids.of(service);
+        assertThat(uids.isOfService(uid)).isTrue();
+        assertThat(uids.isOfService(uids.of(ADA))).isFalse();
+
+        Files.writeString(temporary.resolve("uids"), "ben " + uid + "\n");
+        uids.read();
+        assertThat(uids.isOfService(uid)).isFalse();
+    }
+
     private void activate(UidRange range) {
         ExtraUids.activate(new Directories(temporary, temporary, Path.of("/run")).withExtraUids(Optional.of(range)));
     }
