@@ -55,6 +55,13 @@ public final class Revocations {
         this.userSignOuts = store.map(USER_SIGN_OUTS);
         this.cutoff = store.map(CUTOFF);
         this.clock = clock;
+        signOuts.warnNear("recent-sign-outs", MAX_SIGN_OUTS, this::countRecent);
+    }
+
+    /// Expired sign-outs stay in the store until its file is compacted.
+    private int countRecent() {
+        Instant oldest = clock.instant().minus(RETENTION);
+        return (int) signOuts.all().values().stream().filter(oldest::isBefore).count();
     }
 
     /// @param providerMark the mark of the user's session at an identity provider

@@ -11,8 +11,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.carrel.base.Alert;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.support.MergeLaws;
+import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +50,18 @@ class RevocationsTest {
         clock.advance(Revocations.RETENTION.plusSeconds(1));
         open();
         assertThat(revocations.records().signOuts().all().size()).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void many_sign_outs_raise_a_warning_until_they_expire() throws IOException {
+        ReplicatedStore store = Stores.inMemory(clock);
+        Map<String, Instant> many = new HashMap<>();
+        for (int i = 0; i < Revocations.MAX_SIGN_OUTS / 5 * 4; i++) many.put("login" + i, clock.instant());
+        new Revocations(store, clock).records().signOuts().merge(many);
+        assertThat(store.activeAlerts()).extracting(Alert::subject).containsExactly("recent-sign-outs");
+        clock.advance(Revocations.RETENTION);
+        assertThat(store.activeAlerts()).isEmpty();
     }
 
     @Test

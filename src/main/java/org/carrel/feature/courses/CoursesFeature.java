@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.RightsByName;
+import org.carrel.base.AlertSource;
 import org.carrel.base.Loop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
@@ -16,6 +17,7 @@ import org.carrel.feature.courses.api.CourseRosters;
 import org.carrel.feature.courses.assignments.AssignmentStore;
 import org.carrel.feature.courses.assignments.Assignments;
 import org.carrel.feature.courses.assignments.CourseFilesCommand;
+import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.CourseRecord;
 import org.carrel.feature.courses.teaching.ClassView;
 import org.carrel.feature.courses.teaching.ClassViewResources;
@@ -109,6 +111,8 @@ public final class CoursesFeature implements Feature {
         EnrollmentStore enrollments = new EnrollmentStore(node.store.map(EnrollmentStore.TYPE), node.users.registry);
         Rosters rosters =
                 new Rosters(store::all, enrollments, settings, apps, node.users.directory, node.users.registry);
+        AlertSource sizes = () -> enrollments.sizeWarnings(store.all().stream().map(Course::id).toList());
+        node.extensions.provide(AlertSource.class, sizes);
         node.extensions.provide(CourseRosters.class, rosters);
         node.extensions.provide(NamedUsers.class, rosters::namedFor);
         node.extensions.provide(

@@ -9,8 +9,10 @@ import org.carrel.auth.file.UsersFileContent.Fault;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
+import org.carrel.base.SizeWarning;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.config.LiveAppCatalog;
+import org.carrel.config.SettingsReader;
 
 /// Collects all of this node's alerts for administrators: rejected settings, invalid lines in the users file, and the
 /// alerts of other components.
@@ -45,6 +47,7 @@ public record NodeAlerts(LiveAppCatalog catalog, UsersFile users, List<AlertSour
                 .map(directory -> UNREADABLE_APP.with("directory", directory))
                 .toList());
         all.add(() -> users(users.file(), users.faults()));
+        all.add(() -> SizeWarning.ofNode("apps", catalog.ids().size(), SettingsReader.MAX_APPS));
         all.addAll(sources);
         return all;
     }

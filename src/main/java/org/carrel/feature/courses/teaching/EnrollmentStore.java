@@ -1,6 +1,7 @@
 package org.carrel.feature.courses.teaching;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -8,6 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertSource;
+import org.carrel.base.SizeWarning;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.user.AccountId;
@@ -81,6 +85,16 @@ public final class EnrollmentStore {
     int freePlaces(String course) {
         return Math.min(
                 MAX_MEMBERS - listed(course).size(), MAX_RECORDS - records.all().size());
+    }
+
+    /// Warns about each course that is nearly full.
+    /// @param courses the IDs of the existing courses, because the records of a deleted course remain
+    public List<Alert> sizeWarnings(List<String> courses) {
+        return courses.stream()
+                .filter(id -> SizeWarning.isNear(index.getOrDefault(id, Map.of()).size(), MAX_MEMBERS))
+                .flatMap(id -> SizeWarning.ofCluster("course-members/" + id, listed(id).size(), MAX_MEMBERS).stream())
+                .limit(AlertSource.MAX_ALERTS)
+                .toList();
     }
 
     /// @param change receives the stored record and this node's writer ID
