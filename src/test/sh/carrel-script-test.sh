@@ -186,6 +186,10 @@ command_uses_cache() {
     expect "[-XX:SharedArchiveFile=$home/target/carrel.aot:$home/target/carrel.jsa]" "$home/carrel" sessions
     case $("$home/carrel" --version) in *SharedArchiveFile*) return 1 ;; esac
 }
+cache_not_writable_by_others() {
+    (umask 000 && "$home/carrel" build)
+    for layer in carrel.aot carrel.jsa; do equal 644 "$(stat -c %a "$home/target/$layer")"; done
+}
 command_keeps_random_address() {
     "$home/carrel" build
     case $("$home/carrel" backup) in *ArchiveRelocationMode*) return 1 ;; esac
@@ -614,6 +618,7 @@ it 'the class path is a fixed list of jars' class_path
 it 'servers and short commands get their own flags' server_flags
 it 'the start cache is made once and used' cache_used
 it 'a command uses the startup cache, but never creates it' command_uses_cache
+it 'only its owner can write to the startup cache' cache_not_writable_by_others
 it 'a command maps the startup cache at a random address' command_keeps_random_address
 it 'a command ignores a cache that is outdated or belongs to another JVM' command_ignores_outdated_cache
 it 'the starter of root has a start cache of its own' starter_cache_used
