@@ -84,7 +84,7 @@ public final class WebServices {
                 node.apps.configured,
                 banners,
                 node.apps::hasEngines,
-                () -> MinimumVersion.V0_18.isMissedByAGateway(cluster.views.current()),
+                () -> MinimumVersion.V0_18.mayBeMissedByAGateway(cluster.views.current()),
                 tabs);
         responses = new PageResponses(writer, node.users.auth.csrf(), node.users.statuses);
         links = new PortalLinks(

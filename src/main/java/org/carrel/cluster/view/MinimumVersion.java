@@ -54,6 +54,14 @@ public enum MinimumVersion {
                 .anyMatch(hint -> !isMetBy(hint.facts().version()));
     }
 
+    /// Returns whether a request may reach a gateway that is too old. Any node that has not reported since this node
+    /// started may be such a gateway.
+    public boolean mayBeMissedByAGateway(View view) {
+        return !view.absent().isEmpty()
+                || view.others().values().stream().anyMatch(node -> node.hint().isEmpty())
+                || isMissedByAGateway(view);
+    }
+
     /// Returns whether another gateway is known to be too old, even if it is not responding.
     public boolean isMissedByAGateway(View view) {
         return view.others().values().stream()

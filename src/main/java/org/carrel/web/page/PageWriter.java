@@ -37,7 +37,7 @@ public final class PageWriter {
     private final Tabs tabs;
 
     /// @param hasEngines whether pages must load the messages about Kubernetes and Slurm
-    /// @param hasOlderGateway whether the cluster has a gateway that serves web files only without a version
+    /// @param hasOlderGateway whether the cluster may have a gateway that serves web files only without a version
     public PageWriter(
             Supplier<Addresses> addresses,
             LiveBranding branding,

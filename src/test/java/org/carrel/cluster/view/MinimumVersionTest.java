@@ -54,6 +54,13 @@ class MinimumVersionTest {
         assertThat(V0_18.isMissedByAGateway(view(withoutReport()))).isFalse();
     }
 
+    @Test
+    void a_node_that_has_not_reported_may_be_an_old_gateway() {
+        View withAbsentNode = new View(1, Map.of(), Map.of(), List.of(), Map.of(), Set.of(new NodeName("n1")));
+        assertThat(List.of(withAbsentNode, view(withoutReport()), view(OLD))).allMatch(V0_18::mayBeMissedByAGateway);
+        assertThat(List.of(View.EMPTY, view(UPGRADED))).noneMatch(V0_18::mayBeMissedByAGateway);
+    }
+
     private static OtherNode withoutReport() {
         return new OtherNode(OLD.id(), OLD.name(), OLD.address(), OLD.state(), Optional.empty(), Optional.empty());
     }
