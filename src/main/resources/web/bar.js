@@ -71,7 +71,7 @@
     state = await read("state");
     if (isEditor()) reportInput();
     if (state.kind === "rstudio") openLocalLinksAsPreviews();
-    // Browsers cache this folder, if possible for all sessions (ADR 159).
+    // Browsers cache this folder (ADR 159).
     const shared = probe ?? (new URL(state.portalUrl, base).origin === base.origin ? "/" : "");
     if (state.filesVersion) files = new URL(`web/${state.filesVersion}/`, new URL(shared, base));
     words = await withFallback(messages);

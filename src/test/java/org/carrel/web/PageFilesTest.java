@@ -138,6 +138,11 @@ class PageFilesTest {
             assertThat(Files.size(WebFiles.path(bundle))).as(bundle).isLessThan(32_000);
     }
 
+    @Test
+    void the_script_of_the_toolbar_stays_within_the_size_budget() throws IOException {
+        assertThat(Files.size(WebFiles.path("bar.js"))).isLessThan(32_000);
+    }
+
     /// With an engine, pages load these messages in addition to the other translations of server messages.
     @Test
     void the_messages_of_engines_have_a_smaller_size_budget() {
