@@ -34,12 +34,13 @@ public final class Assignments {
             ActiveUsers active,
             NodeName node,
             BooleanSupplier mayLackRecords,
+            BooleanSupplier isOutOfContact,
             InstantSource time,
             Audit audit) {
         var sync = new CourseFileSync(storage, time);
         var baselines = new BaselineReader(storage);
         var deliveries = new ParallelDeliveries(active);
-        var handouts = new Handouts(storage, deliveries, mayLackRecords, time);
+        var handouts = new Handouts(storage, deliveries, mayLackRecords, isOutOfContact, time);
         var supplements = new Supplements(storage, handouts, new Corrections(storage, baselines), deliveries, time);
         jobs = List.of(handouts, supplements, new WorkCollector(storage, sync, baselines, active, time, audit), sync);
 
@@ -80,7 +81,8 @@ public final class Assignments {
         var returns = new GatewayReturns(
                 () -> GatewayReturns.Contacts.of(running.cluster().gateways(), node.store), node.time);
         ActiveUsers active = ActiveUsers.of(running.cluster().views);
-        var assignments = new Assignments(storage, apps, active, local, returns::mayLackRecords, node.time, node.audit);
+        var assignments = new Assignments(
+                storage, apps, active, local, returns::mayLackRecords, returns::isOutOfContact, node.time, node.audit);
         running.web().addRoutes(assignments.routes);
         node.closer
                 .add(new AssignmentScheduler(

@@ -54,6 +54,10 @@ final class GatewayReturns {
         this.time = time;
     }
 
+    boolean isOutOfContact() {
+        return !contacts.get().unreachable().isEmpty();
+    }
+
     /// The first call returns false, because a node that starts has already waited for the records.
     synchronized boolean mayLackRecords() {
         Contacts current = contacts.get();

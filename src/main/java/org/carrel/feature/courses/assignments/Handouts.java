@@ -32,15 +32,23 @@ final class Handouts implements AssignmentScheduler.Job {
     private final AccountFiles files;
     private final RetrySchedule retries;
     private final BooleanSupplier mayLackRecords;
+    private final BooleanSupplier isOutOfContact;
     private final ParallelDeliveries deliveries;
     private final InstantSource time;
     private final Map<String, Instant> nextRecheck = new ConcurrentHashMap<>();
 
     /// @param mayLackRecords see [GatewayReturns]
-    Handouts(CourseStorage storage, ParallelDeliveries deliveries, BooleanSupplier mayLackRecords, InstantSource time) {
+    /// @param isOutOfContact whether another node does not respond
+    Handouts(
+            CourseStorage storage,
+            ParallelDeliveries deliveries,
+            BooleanSupplier mayLackRecords,
+            BooleanSupplier isOutOfContact,
+            InstantSource time) {
         this.storage = storage;
         this.deliveries = deliveries;
         this.mayLackRecords = mayLackRecords;
+        this.isOutOfContact = isOutOfContact;
         this.time = time;
         store = storage.store();
         rosters = storage.rosters();
@@ -80,7 +88,9 @@ final class Handouts implements AssignmentScheduler.Job {
         List<CourseMember> due = rosters.students(assignment.course()).stream()
                 .filter(it -> isDue(assignment, it.account()))
                 .toList();
-        deliveries.forEach(assignment.course(), due, student -> {
+        // The other side of a partition may have a postponement, and a copy that has started cannot be taken back.
+        BooleanSupplier isOneAtATime = () -> store.wasScheduled(assignment) && isOutOfContact.getAsBoolean();
+        deliveries.forEach(assignment.course(), due, isOneAtATime, student -> {
             if (!store.isDeleted(assignment)
                     && !isPaused(assignment)
                     && store.scheduledStart(assignment).isEmpty()

@@ -88,6 +88,7 @@ public final class AssignmentFixture implements CourseRosters {
                         apps -> apps.test(new AppId("other")) ? active : Set.of(),
                         node,
                         () -> mayLackRecords.getAsBoolean(),
+                        () -> !unreachable.isEmpty(),
                         clock,
                         audit);
             } catch (IOException impossible) {

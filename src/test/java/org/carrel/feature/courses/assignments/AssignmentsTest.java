@@ -326,7 +326,7 @@ class AssignmentsTest extends AssignmentSteps {
             var guard = new DisclosureGuard(storage, new PersonalFiles(storage, baselines));
             new StaffFolders(storage, new CourseFileSync(storage, course.clock), baselines, guard, course.clock)
                     .saveHandout(definition, "~/week1/", null);
-            new Handouts(storage, new ParallelDeliveries(_ -> Set.of()), () -> false, course.clock)
+            new Handouts(storage, new ParallelDeliveries(_ -> Set.of()), () -> false, () -> false, course.clock)
                     .run(store.change(Assignment.of(definition, null, new NodeName("n1")), (it, _) -> it));
             assertThat(target.toFile().list()).containsExactlyInAnyOrder("a.R", "b.R");
             assertThat(target.resolve("a.R")).hasContent("answer");

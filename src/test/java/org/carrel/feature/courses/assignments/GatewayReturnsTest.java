@@ -47,6 +47,13 @@ class GatewayReturnsTest {
     }
 
     @Test
+    void a_node_is_out_of_contact_until_all_others_respond() {
+        assertThat(returns.isOutOfContact()).isTrue();
+        contacts = healed(beforePartition);
+        assertThat(returns.isOutOfContact()).isFalse();
+    }
+
+    @Test
     void a_gateway_that_sends_no_records_does_not_prevent_a_handout() {
         contacts = healed(beforePartition);
         assertThat(returns.mayLackRecords()).isTrue();

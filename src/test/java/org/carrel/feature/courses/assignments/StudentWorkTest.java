@@ -258,12 +258,13 @@ class StudentWorkTest extends AssignmentSteps {
     void a_running_handout_pauses_while_a_postponement_may_arrive() throws Exception {
         for (int i = 2; i <= 6; i++) course.roles.put("s" + i, CourseRole.STUDENT);
         post(LIST, new AssignmentRequest("Exam", "week1", inHours(9), inHours(1)));
+        course.unreachable.add("n2");
         course.mayLackRecords = () -> files.stored.keySet().stream().anyMatch(it -> it.matches("s[1-6]/.*"));
         advance(HOUR);
         advance(HOUR);
         assertThat(files.stored.keySet())
                 .filteredOn(it -> it.matches("s[1-6]/.*task.R"))
-                .hasSizeBetween(1, ParallelDeliveries.MAX_PER_COURSE);
+                .hasSize(1);
 
         course.mayLackRecords = () -> false;
         advance(HOUR);
