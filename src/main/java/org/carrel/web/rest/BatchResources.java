@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.BatchRequest;
@@ -34,33 +35,36 @@ final class BatchResources {
 
     private final Router router;
     private final Handler api;
+    private final Supplier<Handler> passwordApi;
     /// The gateway's limit on event streams bounds the total.
     private final KeyedPermits<Owner> running = new KeyedPermits<>(MAX_BATCHES_PER_USER, Integer.MAX_VALUE);
 
-    BatchResources(Router router, Handler api) {
+    /// @param passwordApi returns the API for one batch whose caller was identified by a password
+    BatchResources(Router router, Handler api, Supplier<Handler> passwordApi) {
         this.router = router;
         this.api = api;
+        this.passwordApi = passwordApi;
     }
 
     List<Route> routes() {
         return List.of(
                 route(Route.post(ApiProtocol.BATCH, "runBatch", "Apply one operation to many rows")
-                        .requires(AccessRule.USE)),
+                        .requires(AccessRule.USE), () -> api),
                 route(Route.post(
                                 ApiProtocol.PASSWORD_BATCH,
                                 "runBatchWithPassword",
                                 "Apply one operation to many rows, with an administrator's password")
-                        .requires(AccessRule.ADMIN_PASSWORD)));
+                        .requires(AccessRule.ADMIN_PASSWORD), passwordApi));
     }
 
-    private Route route(Route.Builder route) {
+    private Route route(Route.Builder route, Supplier<Handler> handlers) {
         return route.requestBody(BatchRequest.class)
                 .answers(200, new Route.Shape.Stream(), "an event `row` with the response to each row")
                 .fails(429, "you have too many running batches")
-                .handledBy(this::start);
+                .handledBy(call -> start(call, handlers.get()));
     }
 
-    private Answer start(ApiCall call) throws IOException, InterruptedException {
+    private Answer start(ApiCall call, Handler handler) throws IOException, InterruptedException {
         BatchRequest batch = call.body(BatchRequest.class);
         String method = batch.method();
         String path = batch.path();
@@ -83,7 +87,7 @@ final class BatchResources {
                 route.batchConcurrency(),
                 index -> describe(
                         index,
-                        answer(call.request(), route, path.replace(BatchRequest.PLACEHOLDER, values.get(index)), body)),
+                        answer(handler, call.request(), route, path.replace(BatchRequest.PLACEHOLDER, values.get(index)), body)),
                 batch::continuesAfter,
                 call.request()::isStillAllowed,
                 () -> running.release(user)));
@@ -101,14 +105,14 @@ final class BatchResources {
         return target.split("\\?", 2)[0];
     }
 
-    private Answer.Whole answer(Request original, Route route, String target, byte[] body) {
+    private Answer.Whole answer(Handler handler, Request original, Route route, String target, byte[] body) {
         String path = pathOf(target);
         try {
             // A value with a slash could lead to an operation that has no batches.
             if (!find(route.method(), target).map(Route::id).equals(Optional.of(route.id())))
                 return ProblemResponses.of(original.head(), 400, "values: this value does not fit the path");
             String query = path.length() < target.length() ? target.substring(path.length() + 1) : "";
-            return (Answer.Whole) api.answer(
+            return (Answer.Whole) handler.answer(
                     new InProcessApiRequest(original, route.method(), path, Request.parseQuery(query), body));
         } catch (IOException | InterruptedException | RuntimeException | Error failed) {
             if (failed instanceof InterruptedException) Thread.currentThread().interrupt();

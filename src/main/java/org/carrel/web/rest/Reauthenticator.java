@@ -27,6 +27,11 @@ public final class Reauthenticator {
         this.csrf = csrf;
     }
 
+    /// Returns a copy for the rows of one batch, which does not hash their password for each row.
+    Reauthenticator forOneBatch() {
+        return new Reauthenticator(new RecentPasswordCheck(passwords, System::nanoTime), confirmations, csrf);
+    }
+
     Principal reauthenticate(ApiCall apiCall) throws InterruptedException {
         AuthMethod credentialType = apiCall.request().authMethod();
         Optional<String[]> credentials = parseBasicCredentials(apiCall);

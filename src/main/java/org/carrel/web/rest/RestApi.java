@@ -51,7 +51,7 @@ public final class RestApi implements Handler {
         this.users = users;
         this.reauthenticator = reauthenticator;
         List<Route> routes = new ArrayList<>(resourceRoutes);
-        routes.addAll(new BatchResources(new Router(resourceRoutes), this).routes());
+        routes.addAll(new BatchResources(new Router(resourceRoutes), this, this::forPasswordBatch).routes());
         OpenApi document = new OpenApi(version, this::routes);
         routes.add(Route.get(ApiProtocol.OPENAPI, "openapi", "Get this OpenAPI document")
                 .requires(AccessRule.ANYONE)
@@ -66,9 +66,18 @@ public final class RestApi implements Handler {
 
     @Override
     public Answer answer(Request request) throws IOException, InterruptedException {
+        return dispatch(request, reauthenticator);
+    }
+
+    private Handler forPasswordBatch() {
+        Reauthenticator shared = reauthenticator.forOneBatch();
+        return row -> dispatch(row, shared);
+    }
+
+    private Answer dispatch(Request request, Reauthenticator verifier) throws IOException, InterruptedException {
         try {
             return switch (router.find(request.head().method(), request.head().path())) {
-                case Found.Match(var route, var pathParameters) -> call(route, pathParameters, request);
+                case Found.Match(var route, var pathParameters) -> call(route, pathParameters, request, verifier);
                 case Found.MethodNotAllowed(var allow) -> handleUnmatchedMethod(request, allow);
                 case Found.PathNotFound() ->
                     ProblemResponses.of(
@@ -86,7 +95,7 @@ public final class RestApi implements Handler {
         }
     }
 
-    private Answer call(Route route, Map<String, String> pathParameters, Request request)
+    private Answer call(Route route, Map<String, String> pathParameters, Request request, Reauthenticator verifier)
             throws IOException, InterruptedException {
         Optional<Denial> denial = AccessPolicy.denial(request.requester(), route.access());
         // A password is checked last, because each attempt is slow and counts toward the limit on attempts.
@@ -101,7 +110,7 @@ public final class RestApi implements Handler {
         ApiCall call = new ApiCall(request, request.principal(), pathParameters, users);
         checkAccept(route, call);
         checkParameters(route, call);
-        if (needsPassword) call = call.withCaller(reauthenticate(route.access(), call));
+        if (needsPassword) call = call.withCaller(reauthenticate(verifier, route.access(), call));
         boolean headOnly = request.head().method().equals("HEAD");
         if (headOnly && route.produces().equals("text/event-stream"))
             return new Answer.Whole(200, List.of(new Header("Content-Type", route.produces())), new byte[0]);
@@ -118,8 +127,9 @@ public final class RestApi implements Handler {
         if (hasJsonBody) call.request().awaitBody();
     }
 
-    private Principal reauthenticate(AccessRule rule, ApiCall call) throws InterruptedException {
-        Principal principal = reauthenticator.reauthenticate(call);
+    private static Principal reauthenticate(Reauthenticator verifier, AccessRule rule, ApiCall call)
+            throws InterruptedException {
+        Principal principal = verifier.reauthenticate(call);
         if (!AccessPolicy.allows(Requester.of(Credential.PASSWORD, principal), rule))
             throw call.refuse(
                     403,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.BatchRequest;
 import org.carrel.api.BatchRow;
@@ -98,6 +100,45 @@ class BatchTest {
                 .containsExactly(403, 403);
         assertThat(statuses(open(request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED))))
                 .containsExactly(200, 200);
+    }
+
+    private static TestRequest withPassword(String credentials, String method, String path, List<String> values) {
+        String encoded = Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+        return TestRequest.post(ApiProtocol.PASSWORD_BATCH)
+                .with("Authorization", "Basic " + encoded)
+                .json(Json.text(new BatchRequest(method, path, values, null, null)));
+    }
+
+    @Test
+    void the_rows_of_one_batch_share_a_password_check() throws Exception {
+        List<String> names = Collections.nCopies(20, "nobody-here");
+        assertThat(statuses(open(withPassword("admin:pw-admin", "POST", DISABLE, names))))
+                .hasSize(20)
+                .containsOnly(404);
+        assertThat(fixture.passwordChecks.get()).isLessThan(20);
+        assertThat(fixture.send(withPassword("admin:wrong", "POST", DISABLE, names))
+                        .status())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void a_password_opens_no_operation_that_needs_a_token() throws Exception {
+        TestRequest request = withPassword("admin:pw-admin", "DELETE", SESSION, List.of(startSession("ada")));
+        assertThat(statuses(open(request))).containsExactly(401);
+    }
+
+    @Test
+    void only_a_correct_and_recent_password_check_is_reused() throws Exception {
+        AtomicLong nanos = new AtomicLong();
+        var recent = new RecentPasswordCheck(fixture, nanos::get);
+        TestRequest request = TestRequest.post(ApiProtocol.PASSWORD_BATCH);
+        for (int i = 0; i < 2; i++) recent.check("ada", "pw-ada", request);
+        assertThat(fixture.passwordChecks.get()).isOne();
+
+        nanos.set(RecentPasswordCheck.MAX_AGE.toNanos());
+        for (int i = 0; i < 2; i++)
+            assertThat(recent.check("ada", "outdated", request)).isInstanceOf(PasswordChecker.Checked.Incorrect.class);
+        assertThat(fixture.passwordChecks.get()).isEqualTo(3);
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.ConfirmationAnswer;
@@ -147,6 +148,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     public final RestApi api;
     public final ScheduleFixture schedules = new ScheduleFixture(1);
     int writtenBytes = 10;
+    final AtomicInteger passwordChecks = new AtomicInteger();
     final QuotaGrants grants = new GrantStore(Stores.map(GrantStore.TYPE), Accounts.BY_NAME);
 
     public final List<Audit.Entry> audited = new CopyOnWriteArrayList<>();
@@ -544,6 +546,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
 
     @Override
     public Checked check(String user, String password, Request asked) {
+        passwordChecks.incrementAndGet();
         if (user.equals("mallory")) return new Checked.Throttled(Duration.ofSeconds(7));
         if (!password.equals("pw-" + user)) return new Checked.Incorrect();
         boolean admin = user.equals("admin");
