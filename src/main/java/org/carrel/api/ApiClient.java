@@ -143,8 +143,9 @@ public final class ApiClient {
     }
 
     private EventReader follow(String method, String path, byte[] body) throws IOException {
+        Duration timeout = timeout(STREAM_READ_TIMEOUT);
         HttpExchange exchange =
-                HttpExchange.send(address, tls, method, path, headers("text/event-stream"), body, STREAM_READ_TIMEOUT);
+                HttpExchange.send(address, tls, method, path, headers("text/event-stream"), body, timeout);
         try {
             if (exchange.status() != 200) throw error(exchange);
             return new EventReader(exchange);
@@ -155,9 +156,12 @@ public final class ApiClient {
     }
 
     byte[] send(String method, String path, byte[] body, String accept) throws IOException {
-        boolean hasPassword = authorization.orElse("").startsWith("Basic ");
-        Duration timeout = hasPassword ? PASSWORD_TIMEOUT : READ_TIMEOUT;
+        Duration timeout = timeout(READ_TIMEOUT);
         return responseBody(HttpExchange.send(address, tls, method, path, headers(accept), body, timeout));
+    }
+
+    private Duration timeout(Duration withoutPassword) {
+        return authorization.orElse("").startsWith("Basic ") ? PASSWORD_TIMEOUT : withoutPassword;
     }
 
     private static byte[] responseBody(HttpExchange exchange) throws IOException {
