@@ -111,7 +111,8 @@ public final class CoursesFeature implements Feature {
         EnrollmentStore enrollments = new EnrollmentStore(node.store.map(EnrollmentStore.TYPE), node.users.registry);
         Rosters rosters =
                 new Rosters(store::all, enrollments, settings, apps, node.users.directory, node.users.registry);
-        AlertSource sizes = () -> enrollments.sizeWarnings(store.all().stream().map(Course::id).toList());
+        AlertSource sizes = () ->
+                enrollments.sizeWarnings(store.all().stream().map(Course::id).toList());
         node.extensions.provide(AlertSource.class, sizes);
         node.extensions.provide(CourseRosters.class, rosters);
         node.extensions.provide(NamedUsers.class, rosters::namedFor);

@@ -48,13 +48,17 @@ final class BatchResources {
 
     List<Route> routes() {
         return List.of(
-                route(Route.post(ApiProtocol.BATCH, "runBatch", "Apply one operation to many rows")
-                        .requires(AccessRule.USE), () -> api),
-                route(Route.post(
-                                ApiProtocol.PASSWORD_BATCH,
-                                "runBatchWithPassword",
-                                "Apply one operation to many rows, with an administrator's password")
-                        .requires(AccessRule.ADMIN_PASSWORD), passwordApi));
+                route(
+                        Route.post(ApiProtocol.BATCH, "runBatch", "Apply one operation to many rows")
+                                .requires(AccessRule.USE),
+                        () -> api),
+                route(
+                        Route.post(
+                                        ApiProtocol.PASSWORD_BATCH,
+                                        "runBatchWithPassword",
+                                        "Apply one operation to many rows, with an administrator's password")
+                                .requires(AccessRule.ADMIN_PASSWORD),
+                        passwordApi));
     }
 
     private Route route(Route.Builder route, Supplier<Handler> handlers) {
@@ -87,7 +91,12 @@ final class BatchResources {
                 route.batchConcurrency(),
                 index -> describe(
                         index,
-                        answer(handler, call.request(), route, path.replace(BatchRequest.PLACEHOLDER, values.get(index)), body)),
+                        answer(
+                                handler,
+                                call.request(),
+                                route,
+                                path.replace(BatchRequest.PLACEHOLDER, values.get(index)),
+                                body)),
                 batch::continuesAfter,
                 call.request()::isStillAllowed,
                 () -> running.release(user)));

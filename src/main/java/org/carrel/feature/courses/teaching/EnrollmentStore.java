@@ -91,8 +91,10 @@ public final class EnrollmentStore {
     /// @param courses the IDs of the existing courses, because the records of a deleted course remain
     public List<Alert> sizeWarnings(List<String> courses) {
         return courses.stream()
-                .filter(id -> SizeWarning.isNear(index.getOrDefault(id, Map.of()).size(), MAX_MEMBERS))
-                .flatMap(id -> SizeWarning.ofCluster("course-members/" + id, listed(id).size(), MAX_MEMBERS).stream())
+                .filter(id ->
+                        SizeWarning.isNear(index.getOrDefault(id, Map.of()).size(), MAX_MEMBERS))
+                .flatMap(id ->
+                        SizeWarning.ofCluster("course-members/" + id, listed(id).size(), MAX_MEMBERS).stream())
                 .limit(AlertSource.MAX_ALERTS)
                 .toList();
     }
