@@ -63,8 +63,8 @@ public interface Authenticator {
 
         /// The credentials cannot be checked at the moment. Another authenticator may still know the user.
         /// @param reason the reason, for the log
-        /// @param mayHaveChecked whether the provider received the password. It might have accepted the right one,
-        ///     so the attempt counts as a guess
+        /// @param mayHaveChecked whether the provider received the password. It might have accepted the
+        ///     right one, so the attempt counts as a guess
         record Unreachable(String reason, boolean mayHaveChecked) implements Verdict {
             public Unreachable(String reason) {
                 this(reason, false);

@@ -1,5 +1,6 @@
 package org.carrel.gateway;
 
+import io.netty.channel.unix.UnixChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -294,7 +295,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
 
     @Override
     public long splice(Channel from, long maxBytes) {
-        if (ListenerTls.isEncrypted(channel)) return 0;
+        // A stream from another node cannot be spliced, and a flush here would cost a system call for each frame.
+        if (!(from instanceof UnixChannel) || ListenerTls.isEncrypted(channel)) return 0;
         channel.flush();
         long moved = loop.splice.move(from, channel, maxBytes);
         loop.parts.metrics.bytes(0, moved);

@@ -1,5 +1,9 @@
 package org.carrel.peer.transport;
 
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.WeightedFairQueueByteDistributor;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -39,11 +43,11 @@ final class PeerMultiplexing {
 
     /// @param streams the handler for each stream that the peer opens
     static void installServer(Channel channel, ChannelHandler streams) throws Http2Exception {
-        install(channel, Http2FrameCodecBuilder.forServer(), streams);
+        install(channel, new CodecBuilder(true), streams);
     }
 
     static void installClient(Channel channel, ChannelHandler streams) throws Http2Exception {
-        install(channel, Http2FrameCodecBuilder.forClient(), streams);
+        install(channel, new CodecBuilder(false), streams);
     }
 
     private static void install(Channel channel, Http2FrameCodecBuilder builder, ChannelHandler streams)
@@ -65,6 +69,18 @@ final class PeerMultiplexing {
         windows.incrementWindowSize(connection.connectionStream(), CONNECTION_WINDOW);
         channel.pipeline().addLast(new Http2MultiplexHandler(streams), new CloseOnError());
         channel.flush();
+    }
+
+    /// Lets each stream send a full frame in its turn. With Netty's default of 1 KiB, concurrent downloads are cut into
+    /// 16 times as many frames.
+    private static final class CodecBuilder extends Http2FrameCodecBuilder {
+        CodecBuilder(boolean isServer) {
+            var connection = new DefaultHttp2Connection(isServer);
+            var turns = new WeightedFairQueueByteDistributor(connection);
+            turns.allocationQuantum(Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+            connection.remote().flowController(new DefaultHttp2RemoteFlowController(connection, turns));
+            connection(connection);
+        }
     }
 
     /// Closes the affected connection after an I/O error or an HTTP/2 protocol error.
