@@ -13,7 +13,7 @@ package tutorial tutorial-hardened setup from-jupyterhub
 rstudio rstudio-class rstudio-drain
 pins pin-chain'
 # These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
-ALONE='arm64 class-start cluster-burst engine-overhead growth rserve-queue warm-sessions'
+ALONE='arm64 class-start cluster-burst engine-overhead growth rserve-queue university warm-sessions'
 # Other names of scenarios, as NAME:SCENARIO.
 MERGED='booted-memory:booted-service homework:ordinary-week nbgitpuller:jupyterlab rolling-upgrade:upgrades'
 
@@ -182,6 +182,13 @@ scenario_growth() {
     ! wants_part commands || junit CommandCostTest "runs=$(size 5 1)"
     ! wants_part visits || junit LaterVisitTest "workbench=$CACHE/workbench"
     ! wants_part workloads || junit GrowthTest "growth=$(size all pages)"
+}
+
+# Hold 10,000 users, 2,000 homes and 1,000 sessions on three nodes, while a class of 300 signs in and starts.
+scenario_university() {
+    need_root
+    junit UniversityTest "users=$(size 10000 200)" "homes=$(size 2000 60)" "sessions=$(size 1000 20)" \
+        "students=$(size 300 10)" "stops=$(size 500 10)"
 }
 
 # Measure 30 forked Shiny sessions beside ordinary ones.
