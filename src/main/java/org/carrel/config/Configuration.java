@@ -51,17 +51,20 @@ public record Configuration(
     /// `$CARREL_CONFIG` or the default path, in that order.
     public static Configuration forThisProcess(Optional<Path> file, Map<String, String> flags, SettingsSchema schema) {
         Map<String, String> environment = System.getenv();
-        Optional<Path> named = file.or(() -> Optional.ofNullable(environment.get("CARREL_CONFIG"))
-                .filter(text -> !text.isBlank())
-                .map(Path::of));
         return new Configuration(
-                named,
+                file.or(() -> namedFile(environment)),
                 environment,
                 flags,
                 schema,
                 DefaultPaths.forCurrentUser(),
                 MachineSize.detect(),
                 Optional.empty());
+    }
+
+    static Optional<Path> namedFile(Map<String, String> environment) {
+        return Optional.ofNullable(environment.get("CARREL_CONFIG"))
+                .filter(text -> !text.isBlank())
+                .map(Path::of);
     }
 
     /// Returns a configuration with generated settings and no settings file. Apps can still be added to and removed

@@ -44,7 +44,7 @@ public final class Main {
         Optional<RootPreloader> ahead =
                 args.length > 0 && args[0].equals("up") ? RootPreloader.start() : Optional.empty();
         System.exit(CarrelCommand.execute(
-                CommandEnvironment.ofThisProcess(() -> new UpgradeCommand(Features.ALL).localSockets()),
+                CommandEnvironment.ofThisProcess(UpgradeCommand::localSockets),
                 commands(ahead),
                 args));
     }

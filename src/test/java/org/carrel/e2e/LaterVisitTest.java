@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Counts the requests that Carrel itself answers when a browser opens its second JupyterLab session.
 ///
 /// The limit applies to files, redirects and the toolbar's calls. Pages, REST calls and event streams are counted
-/// separately, because their number depends on how long the session takes to start.
+/// separately, because their number depends on how long the session takes to start. Each script of the editor costs
+/// one redirect (ADR 101), so the scripts of the workbench's extensions are also counted separately.
 @Needs({Needs.Thing.ROOT, Needs.Thing.CHROMIUM})
 @LongScenario("growth")
 class LaterVisitTest {
@@ -41,6 +42,11 @@ class LaterVisitTest {
     private record Sent(String type, String url) {
         boolean isLimited() {
             return type.equals("Redirect") || !(type.matches("Document|EventSource") || url.contains("/api/v1/"));
+        }
+
+        /// JupyterLab itself comes with one extension, `jupyterlab_pygments`.
+        boolean isOfAddedExtension() {
+            return url.contains("/lab/extensions/@");
         }
     }
 
@@ -67,9 +73,11 @@ class LaterVisitTest {
                     .toList();
             for (Sent sent : own) System.out.println((sent.isLimited() ? "* " : "  ") + sent.type() + " " + sent.url());
             long limited = own.stream().filter(Sent::isLimited).count();
-            System.out.println("| a later visit | " + limited + " files, redirects and toolbar calls | " + own.size()
+            long plain = limited - own.stream().filter(Sent::isOfAddedExtension).count();
+            System.out.println("| a later visit | " + plain + " files, redirects and toolbar calls | " + limited
+                    + " with the workbench's extensions | " + own.size()
                     + " with pages, REST calls and streams | " + all.size() + " with JupyterLab's own |");
-            assertThat(limited).isBetween(1L, 45L);
+            assertThat(plain).isBetween(1L, 45L);
         }
     }
 
@@ -90,7 +98,9 @@ class LaterVisitTest {
             String id = text(event, "requestId");
             if (text(event, "documentURL").equals(home)) ignored.add(id);
             JsonObject redirect = event.getAsJsonObject("redirectResponse");
-            if (redirect != null && hasBytes(redirect)) sent.add(new Sent("Redirect", text(redirect, "url")));
+            if (redirect == null || !hasBytes(redirect)) return;
+            boolean isJupyters = redirect.get("headers").toString().contains("TornadoServer");
+            sent.add(new Sent(isJupyters ? "Document" : "Redirect", text(redirect, "url")));
         });
         devTools.on("Network.responseReceived", event -> {
             String id = text(event, "requestId");

@@ -71,8 +71,11 @@ class SessionCostTest {
                 if (i % 2 != 0) many.add(batchBeside(carrel, MANY));
             }
             for (int i = 0; i < IDLE_SESSIONS; i++) start(carrel, "u" + i);
-            double idleMany = idleMillisBeside(carrel, MANY);
-            double idleFew = idleMillisBeside(carrel, FEW);
+            // The first window pays for the starts before it.
+            idleMillisBeside(carrel, FEW);
+            double idleMany = idleMillisBeside(carrel, MANY) / 2;
+            double idleFew = (idleMillisBeside(carrel, FEW) + idleMillisBeside(carrel, FEW)) / 2;
+            idleMany += idleMillisBeside(carrel, MANY) / 2;
 
             double stopFew = median(few.stream().map(Cost::stopMillis));
             double stopMany = median(many.stream().map(Cost::stopMillis));

@@ -1,5 +1,7 @@
 package org.carrel.server.command;
 
+import org.carrel.config.StateLocation;
+import java.util.stream.Stream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -102,8 +104,9 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     /// Returns the paths of the Unix sockets on which the configured server and the demo listen when they are
     /// running. Requests through these sockets need no token.
-    public List<Path> localSockets() {
-        return stateDirectories().stream()
+    public static List<Path> localSockets() {
+        DefaultPaths defaults = DefaultPaths.forCurrentUser();
+        return Stream.of(StateLocation.find(System.getenv(), defaults), defaults.demo("n1").state())
                 .map(one -> one.resolve("agent").resolve("local.sock"))
                 .toList();
     }
