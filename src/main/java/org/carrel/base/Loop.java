@@ -14,6 +14,8 @@ public final class Loop implements AutoCloseable {
     public static final Duration SHORT_CLOSE_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+    private static final Duration MAX_PACED_PAUSE = Duration.ofSeconds(10);
+    private static final int PAUSE_FACTOR = 9;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final String name;
@@ -60,6 +62,20 @@ public final class Loop implements AutoCloseable {
     public static Loop every(String name, Duration interval, Task task) {
         Trigger due = new Trigger.Timeout(interval, true, MIN_PAUSE);
         return new Loop(name, due, followedBy(task, due));
+    }
+
+    /// Like `every`, for a task whose cost grows with the installation. Requests cannot keep it busy all the time.
+    public static Loop paced(String name, Duration interval, Task task) {
+        return new Loop(name, new Trigger.Timeout(interval, true, MIN_PAUSE), () -> {
+            long start = System.nanoTime();
+            task.run();
+            return new Trigger.Timeout(interval, true, pauseAfter(Duration.ofNanos(System.nanoTime() - start)));
+        });
+    }
+
+    static Duration pauseAfter(Duration round) {
+        long millis = PAUSE_FACTOR * round.toMillis();
+        return Duration.ofMillis(Math.clamp(millis, MIN_PAUSE.toMillis(), MAX_PACED_PAUSE.toMillis()));
     }
 
     /// Creates a loop for a task that waits for its own input, such as a connection or an element of a queue.

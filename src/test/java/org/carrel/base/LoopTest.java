@@ -32,6 +32,13 @@ class LoopTest {
     }
 
     @Test
+    void a_paced_loop_works_for_a_tenth_of_the_time_but_pauses_for_at_most_ten_seconds() {
+        assertThat(Loop.pauseAfter(Duration.ZERO)).hasMillis(100);
+        assertThat(Loop.pauseAfter(Duration.ofMillis(300))).hasMillis(2700);
+        assertThat(Loop.pauseAfter(Duration.ofMinutes(1))).hasSeconds(10);
+    }
+
+    @Test
     void every_kind_of_loop_reports_every_kind_of_failure_until_a_round_succeeds() throws Exception {
         AtomicReference<Throwable> fault = new AtomicReference<>();
         Loop.Task task = () -> {

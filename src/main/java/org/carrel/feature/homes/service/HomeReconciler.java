@@ -92,7 +92,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
         this.parts = parts;
         this.held = new HeldCopies(parts);
         this.ownersAtStart = local.map(LocalHomes::ownersAtStart).orElse(Map.of());
-        this.rounds = Loop.every("homes", interval, this::runRound).onPlatformThread();
+        this.rounds = Loop.paced("homes", interval, this::runRound).onPlatformThread();
     }
 
     public void start() {
