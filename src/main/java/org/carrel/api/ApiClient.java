@@ -23,8 +23,8 @@ public final class ApiClient {
     private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STREAM_READ_TIMEOUT = Duration.ofSeconds(60);
-    /// The timeout for a request with a password, which can wait for two minutes in the server's sign-in queue.
-    private static final Duration PASSWORD_TIMEOUT = Duration.ofMinutes(3);
+    /// The timeout for a request with a password, which can wait for four minutes in the server's sign-in queue.
+    private static final Duration PASSWORD_TIMEOUT = Duration.ofMinutes(5);
     /// The timeout for uploads. It is long because the server processes the whole archive or class list before
     /// responding.
     private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(5);

@@ -28,8 +28,8 @@ final class SignInQueue {
     static final int MAX_RUNNING_PER_ADDRESS = 8;
     /// A waiting sign-in holds one of the gateway's 1,000 slots for page requests.
     static final int MAX_WAITING = 512;
-    /// Allows one thread to work off a full queue at a fifth of a second for each hash.
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    /// Browsers give up after five minutes. The class's first sessions start meanwhile, and slow the hashing down.
+    static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     /// No event marks the end of a delay, so the waiting attempts look for it at this interval.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

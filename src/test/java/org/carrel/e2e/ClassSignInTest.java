@@ -36,7 +36,7 @@ class ClassSignInTest {
     private static final int MAX_GUESSES_FROM_ADDRESS = 20;
     private static final int SIGNED_IN = 303;
     private static final int WRONG = 401;
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration PAGE_INTERVAL = Duration.ofMillis(250);
 
     private final HttpClient client =

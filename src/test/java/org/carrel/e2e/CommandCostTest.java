@@ -2,18 +2,14 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.carrel.e2e.RunningCarrel.CommandResult;
 import org.carrel.support.Needs;
-import org.carrel.support.ProgramJar;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +19,6 @@ import org.junit.jupiter.api.Test;
 @LongScenario("growth")
 class CommandCostTest {
     private static final int RUNS = Integer.getInteger("carrel.runs", 5);
-    /// The first start creates the cache.
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(6);
     /// A duration as the shell's `times` prints it.
     private static final Pattern TIME = Pattern.compile("(\\d+)m([\\d.]+)s");
 
@@ -32,8 +26,8 @@ class CommandCostTest {
     void the_startup_cache_halves_the_cpu_time_of_a_command() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.prepared("", "--end-sessions")) {
             Path release = carrel.state().resolve("release");
-            carrel.program = install(release);
-            carrel.startAgain(START_TIMEOUT);
+            carrel.program = InstalledRelease.in(release);
+            carrel.startAgain(InstalledRelease.FIRST_START_TIMEOUT);
             assertThat(release.resolve("program/carrel.jsa")).exists();
             // The script ignores a cache whose ties are missing.
             Path ties = release.resolve("program/.aot-ties");
@@ -57,16 +51,6 @@ class CommandCostTest {
                     version / RUNS);
             assertThat(cached / uncached).isLessThanOrEqualTo(0.5);
         }
-    }
-
-    /// Installs a release, and returns the command that runs its script.
-    private static List<String> install(Path release) throws IOException {
-        Path program = Files.createDirectories(release.resolve("program"));
-        Path script = Files.copy(Path.of("carrel"), release.resolve("carrel"), StandardCopyOption.COPY_ATTRIBUTES);
-        Files.createSymbolicLink(
-                program.resolve("lib"), Path.of("target", "lib").toAbsolutePath());
-        Files.copy(Path.of(ProgramJar.classPath().split(":", 2)[0]), program.resolve("carrel.jar"));
-        return List.of("/usr/bin/env", "CARREL_JAVA_HOME=" + System.getProperty("java.home"), script.toString());
     }
 
     private static double cpuSeconds(RunningCarrel carrel, String argument) throws Exception {

@@ -1,5 +1,6 @@
 package org.carrel.e2e;
 
+import java.time.Duration;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,9 +15,15 @@ import java.nio.charset.StandardCharsets;
 public record RawHttp(String statusLine, String head, String body) {
     public static RawHttp send(int port, String host, String method, String path, String body, String... headers)
             throws IOException {
+        // The timeout must exceed RStudio's long poll of 50 seconds.
+        return send(Duration.ofSeconds(70), port, host, method, path, body, headers);
+    }
+
+    static RawHttp send(
+            Duration timeout, int port, String host, String method, String path, String body, String... headers)
+            throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            // The timeout must exceed RStudio's long poll of 50 seconds.
-            socket.setSoTimeout(70_000);
+            socket.setSoTimeout((int) timeout.toMillis());
             byte[] content = body.getBytes(StandardCharsets.UTF_8);
             StringBuilder request = new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: " + host
                     + "\r\nConnection: close\r\nContent-Length: " + content.length + "\r\n");

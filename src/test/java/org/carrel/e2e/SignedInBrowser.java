@@ -1,5 +1,6 @@
 package org.carrel.e2e;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ final class SignedInBrowser {
         SignedInBrowser browser = new SignedInBrowser();
         String host = "localhost:" + port;
         RawHttp answer = RawHttp.send(
+                Duration.ofMinutes(5), // Browsers wait this long, and a sign-in can be queued.
                 port,
                 host,
                 "POST",

@@ -63,8 +63,13 @@ class UniversityTest {
             new SeededState(USERS, HOMES, STUDENTS).writeTo(machines);
             System.out.println("| step | seconds | CPU s of the nodes | CPU s of the machine | MB of the nodes |");
             Usage start = new Usage(System.nanoTime(), 0, machineCpuSeconds());
-            machines.start();
-            start = report("start 3 nodes with " + USERS + " users and " + HOMES + " homes", start);
+            List<String> program = InstalledRelease.in(machines.node(1).state().resolve("release"));
+            for (int number : ThreeMachines.NUMBERS) {
+                machines.node(number).program = program;
+                machines.node(number).startAgain(InstalledRelease.FIRST_START_TIMEOUT);
+            }
+            machines.awaitUp();
+            start = report("create the cache, and start 3 nodes with " + USERS + " users and " + HOMES + " homes", start);
 
             inParallel("sessions requested", SESSIONS, PARALLEL_REQUESTS, this::startStandIn);
             awaitReady(SESSIONS);
