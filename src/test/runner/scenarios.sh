@@ -179,7 +179,10 @@ scenario_growth() {
     ! wants_part stops || junit SessionCostTest "crowd=$(size 2000 200)" "stops=$(size 8 4)" "idle-seconds=$(size 10 1)"
     ! wants_part traffic ||
         junit NodeTrafficTest "users=$(size 5000 500)" "homes=$(size 1000 100)" "seconds=$(size 60 30)"
-    ! wants_part commands || junit CommandCostTest "runs=$(size 5 1)"
+    if wants_part commands; then
+        build_release "$ROOT" 7f3c8ddc
+        junit CommandCostTest "runs=$(size 5 1)" "from=$older"
+    fi
     ! wants_part visits || junit LaterVisitTest "workbench=$CACHE/workbench"
     ! wants_part workloads || junit GrowthTest "growth=$(size all pages)"
 }

@@ -51,7 +51,8 @@ class ClassSignInTest {
                 .mapToObj(n -> "student" + n + ":" + hash + ":")
                 .toList();
         Files.write(carrel.state().resolve("users"), lines, StandardOpenOption.APPEND);
-        carrel.startAgain();
+        carrel.program = InstalledRelease.current();
+        carrel.startAgain(InstalledRelease.FIRST_START_TIMEOUT);
     }
 
     @AfterEach

@@ -2,7 +2,6 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +12,8 @@ import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// Measures the CPU time of commands that the real `carrel` script starts, with and without the startup cache. The
-/// parameter `runs` is the number of runs of each command.
+/// Measures the CPU time of commands that the real `carrel` script starts, beside release 0.17.0, which the
+/// parameter `from` names. The parameter `runs` is the number of runs of each command.
 @Needs(Needs.Thing.ROOT)
 @LongScenario("growth")
 class CommandCostTest {
@@ -23,39 +22,35 @@ class CommandCostTest {
     private static final Pattern TIME = Pattern.compile("(\\d+)m([\\d.]+)s");
 
     @Test
-    void the_startup_cache_halves_the_cpu_time_of_a_command() throws Exception {
+    void a_command_needs_half_the_cpu_time_of_one_without_a_startup_cache() throws Exception {
         try (RunningCarrel carrel = RunningCarrel.prepared("", "--end-sessions")) {
-            Path release = carrel.state().resolve("release");
-            carrel.program = InstalledRelease.in(release);
+            carrel.program = InstalledRelease.current();
             carrel.startAgain(InstalledRelease.FIRST_START_TIMEOUT);
-            assertThat(release.resolve("program/carrel.jsa")).exists();
-            // The script ignores a cache whose ties are missing.
-            Path ties = release.resolve("program/.aot-ties");
-            Path moved = release.resolve("ties");
-            double cached = 0;
-            double uncached = 0;
+            assertThat(InstalledRelease.DIRECTORY.resolve("program/carrel.jsa")).exists();
+            List<String> older = InstalledRelease.of(
+                    Path.of(System.getProperty("carrel.from")), carrel.state().resolve("older"));
+            double current = 0;
+            double released = 0;
             double version = 0;
             for (int run = 0; run < RUNS; run++) {
-                cached += cpuSeconds(carrel, "sessions");
-                version += cpuSeconds(carrel, "--version");
-                Files.move(ties, moved);
-                uncached += cpuSeconds(carrel, "sessions");
-                Files.move(moved, ties);
+                current += cpuSeconds(carrel, carrel.program, "sessions");
+                version += cpuSeconds(carrel, carrel.program, "--version");
+                released += cpuSeconds(carrel, older, "sessions");
             }
             System.out.printf(
                     Locale.ROOT,
-                    "| carrel sessions | %.2f s of CPU | %.2f s without the cache | share %.2f | --version %.2f s |%n",
-                    cached / RUNS,
-                    uncached / RUNS,
-                    cached / uncached,
+                    "| carrel sessions | %.2f s of CPU | %.2f s in 0.17.0 | share %.2f | --version %.2f s |%n",
+                    current / RUNS,
+                    released / RUNS,
+                    current / released,
                     version / RUNS);
-            assertThat(cached / uncached).isLessThanOrEqualTo(0.5);
+            assertThat(current / released).isLessThanOrEqualTo(0.5);
         }
     }
 
-    private static double cpuSeconds(RunningCarrel carrel, String argument) throws Exception {
+    private static double cpuSeconds(RunningCarrel carrel, List<String> program, String argument) throws Exception {
         List<String> timed = new ArrayList<>(List.of("env", "LC_ALL=C", "sh", "-c", "\"$@\" && times", "sh"));
-        timed.addAll(carrel.program);
+        timed.addAll(program);
         CommandResult result = carrel.commandOf(timed, argument);
         assertThat(result.status()).as(result.output()).isZero();
         // The last line has the user time and the system time of the shell's children.

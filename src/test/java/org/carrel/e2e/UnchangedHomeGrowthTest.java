@@ -48,7 +48,9 @@ class UnchangedHomeGrowthTest {
     void an_unchanged_home_costs_one_walk_and_writes_nothing() throws Exception {
         String settings =
                 "homes: {replicas: {every: 5s, free-percent: 0}}\napps:\n  desk: " + StubApp.settings("files: true, ");
-        try (RunningCarrel carrel = RunningCarrel.up(settings)) {
+        try (RunningCarrel carrel = RunningCarrel.prepared(settings)) {
+            carrel.program = InstalledRelease.current();
+            carrel.startAgain(InstalledRelease.FIRST_START_TIMEOUT);
             Path state = carrel.state().resolve("n");
             Path home = state.resolve("homes/ada");
             Path library = createLibrary(carrel.state().resolve("library"));

@@ -63,7 +63,7 @@ class UniversityTest {
             new SeededState(USERS, HOMES, STUDENTS).writeTo(machines);
             System.out.println("| step | seconds | CPU s of the nodes | CPU s of the machine | MB of the nodes |");
             Usage start = new Usage(System.nanoTime(), 0, machineCpuSeconds());
-            List<String> program = InstalledRelease.in(machines.node(1).state().resolve("release"));
+            List<String> program = InstalledRelease.current();
             for (int number : ThreeMachines.NUMBERS) {
                 machines.node(number).program = program;
                 machines.node(number).startAgain(InstalledRelease.FIRST_START_TIMEOUT);
