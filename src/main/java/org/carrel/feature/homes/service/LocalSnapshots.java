@@ -163,8 +163,10 @@ public final class LocalSnapshots implements AlertSource, SnapshotStatus, AutoCl
         if (home.content() != StoredCopy.Content.FILES
                 || !registry.isHere(user)
                 || !registry.owners().owns(user, home.label())) return;
+        Instant walkStart = parts.time().instant();
         String fingerprint = ReplicaSender.fingerprint(parts.files(), user);
-        if (stored.confirm(new ReplicaService.HomeState(user, HomeLabel.NONE, fingerprint, false), registry.me()))
+        Duration age = Duration.between(walkStart, parts.time().instant());
+        if (stored.confirm(new ReplicaService.HomeState(user, HomeLabel.NONE, fingerprint, false, age), registry.me()))
             return;
         stored.prune(user);
         Optional<String> problem = parts.reserve().problem(0);

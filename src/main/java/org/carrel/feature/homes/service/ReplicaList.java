@@ -151,9 +151,9 @@ final class ReplicaList {
 
     /// Updates the time of a replica that equals its home. The time is not saved, because an unchanged home must
     /// cause no writes. After a restart, the replica has the time of its transfer until it is confirmed again.
-    synchronized void recordConfirmation(Owner user, Instant now) {
+    synchronized void recordConfirmation(Owner user, Instant walkStart) {
         replicas.computeIfPresent(
-                user, (_, it) -> new Replica(user, it.home(), now, it.missing(), it.label(), it.isEmpty()));
+                user, (_, it) -> new Replica(user, it.home(), walkStart, it.missing(), it.label(), it.isEmpty()));
     }
 
     synchronized void recordPromotion(Replica replica) {

@@ -1,6 +1,7 @@
 package org.carrel.feature.homes.service;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -180,13 +181,22 @@ public final class ReplicaMessages {
     }
 
     /// @param label the label in the format of `HomeLabel.text`
-    public record Confirm(String user, String label, String fingerprint, boolean empty) {
+    /// @param ageMillis the time since the walk started. If it is missing, the longest possible walk is assumed
+    public record Confirm(String user, String label, String fingerprint, boolean empty, @Nullable Long ageMillis) {
+        private static final Duration DEFAULT_AGE = Duration.ofMinutes(2);
+
         static Confirm of(ReplicaService.HomeState home) {
-            return new Confirm(home.user().value(), home.label().text(), home.fingerprint(), home.isEmpty());
+            return new Confirm(
+                    home.user().value(),
+                    home.label().text(),
+                    home.fingerprint(),
+                    home.isEmpty(),
+                    home.age().toMillis());
         }
 
         ReplicaService.HomeState home() {
-            return new ReplicaService.HomeState(Owner.parse(user), HomeLabel.parse(label), fingerprint, empty);
+            Duration age = ageMillis == null ? DEFAULT_AGE : Duration.ofMillis(ageMillis);
+            return new ReplicaService.HomeState(Owner.parse(user), HomeLabel.parse(label), fingerprint, empty, age);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.carrel.feature.homes.service;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -109,7 +110,7 @@ public interface ReplicaService {
 
     /// A replica of a user's home directory.
     /// @param home the node that sent the replica
-    /// @param at when the transfer started or the replica was last confirmed, by the receiving node's clock
+    /// @param at when the transfer or the last confirmed walk started, by the receiving node's clock
     /// @param missing the files that could not be read; usually empty
     record Replica(Owner user, NodeName home, Instant at, String missing, HomeLabel label, boolean isEmpty) {
         /// Creates a replica without a label. Earlier Carrel versions report replicas this way.
@@ -137,10 +138,12 @@ public interface ReplicaService {
     }
 
     /// A home directory as its node has just found it.
-    record HomeState(Owner user, HomeLabel label, String fingerprint, boolean isEmpty) {}
+    /// @param age the time since the walk for the fingerprint started. It is a duration because the clocks of two
+    ///     nodes may differ
+    record HomeState(Owner user, HomeLabel label, String fingerprint, boolean isEmpty, Duration age) {}
 
     /// Asks whether this node's replica equals the home, so that no transfer is needed. If it does, the replica
-    /// counts as updated now.
+    /// counts as updated at the start of the walk.
     /// @param from the caller, according to its certificate
     boolean confirm(HomeState home, NodeId from) throws IOException, InterruptedException;
 

@@ -286,8 +286,9 @@ final class ReplicaUpdates implements AutoCloseable {
         try {
             // A session that is seen from here on may write behind the walk, so its mark must stay.
             boolean wasUsed = changed.remove(user);
+            Instant walkStart = time.instant();
             String fingerprint = ReplicaSender.fingerprint(sender.files(), user);
-            if (present.isPresent() && isConfirmed(checked, fingerprint, present.get(), to)) {
+            if (present.isPresent() && isConfirmed(checked, fingerprint, walkStart, present.get(), to)) {
                 lastAttempt.put(user, time.instant());
                 unflushed.recordUnchanged(user, this::mayChange);
                 failures.remove(user);
@@ -320,7 +321,8 @@ final class ReplicaUpdates implements AutoCloseable {
     }
 
     /// Returns whether the home is as it was at its last transfer, and the holder still has that generation.
-    private boolean isConfirmed(StoredCopy home, String fingerprint, Replica reported, NodeName holder)
+    private boolean isConfirmed(
+            StoredCopy home, String fingerprint, Instant walkStart, Replica reported, NodeName holder)
             throws InterruptedException {
         Owner user = home.user();
         boolean isUnchanged = reported.label()
@@ -328,9 +330,11 @@ final class ReplicaUpdates implements AutoCloseable {
                 .filter(last -> last.hasCopied(fingerprint))
                 .isPresent();
         if (!isUnchanged || homes.isChanging(user) || !unflushed.isLastTransferFlushed(user)) return false;
-        HomeState state = new HomeState(user, home.label(), fingerprint, home.content() == Content.EMPTY);
         try {
-            return nodes.at(holder).api(ReplicaService.class).confirm(state, sender.me());
+            ReplicaService service = nodes.at(holder).api(ReplicaService.class);
+            Duration age = Duration.between(walkStart, time.instant());
+            HomeState state = new HomeState(user, home.label(), fingerprint, home.content() == Content.EMPTY, age);
+            return service.confirm(state, sender.me());
         } catch (IOException | RuntimeException failed) {
             log.debug("could not confirm a replica user={} holder={} cause={}", user, holder, failed.toString());
             return false;

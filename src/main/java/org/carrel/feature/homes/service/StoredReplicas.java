@@ -122,8 +122,13 @@ final class StoredReplicas {
     }
 
     /// Returns whether the replica on the disk is a complete copy of the home in this state, and is not due for
-    /// verification. If so, the replica counts as updated now. The caller must hold the lock from `tryLock`.
+    /// verification. If so, the replica counts as updated at the start of the walk, because the walk may have
+    /// missed any later change. The caller must hold the lock from `tryLock`.
     boolean confirm(HomeState home, NodeName from) throws IOException {
+        // The age is negative if the home node's clock was set back, so the start of the walk is unknown.
+        if (home.age().isNegative()) return false;
+        // Read the clock first, because `refresh` may wait for a scan of the whole disk.
+        Instant walkStart = time.instant().minus(home.age());
         StoredCopy replica = refresh(home.user());
         Instant now = time.instant();
         boolean isCurrent = replica.content() == (home.isEmpty() ? Content.EMPTY : Content.FILES)
@@ -135,7 +140,7 @@ final class StoredReplicas {
                         .filter(last -> !now.isBefore(last.at()))
                         .filter(last -> now.isBefore(last.verified().plus(LocalReplicaService.VERIFY_EVERY)))
                         .isPresent();
-        if (isCurrent) list.recordConfirmation(home.user(), now);
+        if (isCurrent) list.recordConfirmation(home.user(), walkStart);
         return isCurrent;
     }
 

@@ -98,6 +98,8 @@ final class HomeClusterFixture implements AutoCloseable {
         volatile boolean skipsFlush;
         /// Runs at the end of a transfer.
         volatile Runnable beforeFlush = () -> {};
+        /// Runs during the walk that gives a home its fingerprint.
+        volatile Runnable duringWalk = () -> {};
         /// The launcher's replica operations, without the wait that coarse timestamps would need.
         final ReplicaFiles files;
 
@@ -162,6 +164,7 @@ final class HomeClusterFixture implements AutoCloseable {
             return type.cast(Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                         if (method.getName().equals("flush") && methodName.equals("flush")) beforeFlush.run();
+                        if (method.getName().equals("fingerprint") && methodName.isEmpty()) duringWalk.run();
                         if (method.getName().equals("fingerprint")) arguments[1] = Duration.ZERO;
                         if (isFailing.getAsBoolean() && method.getName().equals(methodName))
                             throw new IOException("No space left on device");

@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +116,17 @@ class LocalSnapshotsTest {
         restart();
         round();
         assertThat(savedTexts()).containsExactly("first");
+    }
+
+    @Test
+    void a_confirmed_copy_has_the_time_at_which_the_walk_started() throws Exception {
+        node.writeInSession("note", "first");
+        round();
+        snapshots.schedule(ADA);
+        node.duringWalk = () -> cluster.clock.advance(Duration.ofSeconds(90));
+        round();
+        assertThat(node.replica().orElseThrow().at())
+                .isEqualTo(cluster.clock.instant().minusSeconds(90));
     }
 
     @Test

@@ -317,6 +317,24 @@ class ReplicationTest {
         assertConfirmed(holder, copied);
     }
 
+    @Test
+    void a_confirmation_has_the_time_at_which_the_walk_started() throws Exception {
+        Machine holder = replicatedNote("one");
+        HomeLabel copied = holder.replica().orElseThrow().label();
+        n1.startSession();
+        n1.duringWalk = () -> lab.clock.advance(Duration.ofSeconds(90));
+        lab.replicate(n1);
+        assertThat(holder.replica().orElseThrow())
+                .extracting(Replica::label, Replica::at)
+                .containsExactly(copied, lab.clock.instant().minusSeconds(90));
+    }
+
+    @Test
+    void the_age_of_a_walk_is_sent_to_the_other_node() {
+        HomeState state = new HomeState(ADA, HomeLabel.NONE, "", false, Duration.ofSeconds(90));
+        assertThat(ReplicaMessages.Confirm.of(state).home().age()).isEqualTo(state.age());
+    }
+
     private void assertConfirmed(Machine holder, HomeLabel copied) throws IOException {
         assertThat(holder.replica().orElseThrow().label()).isEqualTo(copied);
         assertThat(holder.replica().orElseThrow().at()).isEqualTo(lab.clock.instant());
@@ -329,14 +347,15 @@ class ReplicationTest {
         HomeLabel label = holder.replica().orElseThrow().label();
         HomeLabel later = label.with(label.lineage().orElseThrow().next("a"));
         String fingerprint = label.transfer().orElseThrow().fingerprint();
-        HomeState same = new HomeState(ADA, label, fingerprint, false);
+        HomeState same = new HomeState(ADA, label, fingerprint, false, Duration.ZERO);
         assertThat(holder.replicas.confirm(same, n1.id)).isTrue();
         assertThat(holder.replicas.confirm(same, lab.other(n1, holder).id)).isFalse();
         for (HomeState other : List.of(
-                new HomeState(ADA, later, fingerprint, false),
-                new HomeState(ADA, label, "0".repeat(fingerprint.length()), false),
-                new HomeState(ADA, label, "", false),
-                new HomeState(ADA, label, fingerprint, true)))
+                new HomeState(ADA, later, fingerprint, false, Duration.ZERO),
+                new HomeState(ADA, label, "0".repeat(fingerprint.length()), false, Duration.ZERO),
+                new HomeState(ADA, label, "", false, Duration.ZERO),
+                new HomeState(ADA, label, fingerprint, false, Duration.ofSeconds(-1)),
+                new HomeState(ADA, label, fingerprint, true, Duration.ZERO)))
             assertThat(holder.replicas.confirm(other, n1.id)).isFalse();
     }
 
