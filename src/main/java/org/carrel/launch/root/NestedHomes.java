@@ -27,15 +27,24 @@ record NestedHomes(Path homes, HomeLabels labels, SystemAccountMapping accounts,
     /// The number of levels that are searched behind a symbolic link, which may lead to a large data directory.
     private static final int MAX_DEPTH_BEHIND_LINK = 2;
 
+    /// Reads the owner of a directory entry, as `ownerOf` does.
+    interface OwnerLookup {
+        OptionalInt of(Path entry) throws IOException;
+    }
+
     /// Returns each user's home. If a user's account cannot be looked up, the map has the default path, so
     /// that a backup reports the failure.
     /// @param known the users who need no lookup
     Map<Owner, Path> find(Collection<Owner> known) throws IOException {
+        return find(known, NestedHomes::ownerOf);
+    }
+
+    Map<Owner, Path> find(Collection<Owner> known, OwnerLookup owners) throws IOException {
         Map<Owner, Path> found = new LinkedHashMap<>();
         if (accounts.isEmpty()) return found;
         Set<UserId> candidates = new LinkedHashSet<>();
         for (String name : labels.names()) if (UserId.isWellFormed(name)) candidates.add(new UserId(name));
-        search(homes, MAX_DEPTH, candidates);
+        search(homes, MAX_DEPTH, owners, candidates);
         for (UserId user : candidates) {
             if (known.contains(user)) continue;
             Path standard = homes.resolve(user.value());
@@ -51,21 +60,30 @@ record NestedHomes(Path homes, HomeLabels labels, SystemAccountMapping accounts,
     }
 
     /// Never enters a directory that belongs to a user, because the user controls its content.
-    private void search(Path directory, int levels, Set<UserId> candidates) throws IOException {
+    private void search(Path directory, int levels, OwnerLookup owners, Set<UserId> candidates) throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
-                OptionalInt owner = name.startsWith(".") ? OptionalInt.empty() : ownerOf(entry);
+                OptionalInt owner = name.startsWith(".") ? OptionalInt.empty() : ownerIfReadable(entry, owners);
                 if (owner.isEmpty()) continue;
                 int uid = owner.getAsInt();
                 if (uid < SystemAccounts.MIN_UID && levels > 1) {
                     int below = Files.isSymbolicLink(entry) ? Math.min(levels - 1, MAX_DEPTH_BEHIND_LINK) : levels - 1;
-                    search(entry, below, candidates);
+                    search(entry, below, owners, candidates);
                 } else if (!directory.equals(homes) && SystemAccounts.isInPersonalRange(uid))
                     accounts.userOf(name).ifPresent(candidates::add);
             }
         } catch (AccessDeniedException | NoSuchFileException closed) {
             // A file server may refuse root. The labels still name the users who have worked in Carrel.
+        }
+    }
+
+    /// An entry that has vanished or is closed to root must not end the search of the other entries.
+    private static OptionalInt ownerIfReadable(Path entry, OwnerLookup owners) throws IOException {
+        try {
+            return owners.of(entry);
+        } catch (AccessDeniedException | NoSuchFileException unreadable) {
+            return OptionalInt.empty();
         }
     }
 

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
@@ -40,6 +42,21 @@ class NestedHomesTest {
     void a_home_behind_a_link_of_root_is_found() throws IOException {
         Files.createSymbolicLink(root.resolve("home/staff"), root.resolve("disk"));
         assertThat(find()).containsOnlyKeys(new UserId("pia"));
+    }
+
+    @Test
+    void an_entry_that_vanishes_does_not_hide_the_homes_beside_it() throws IOException {
+        Path homes = root.resolve("home");
+        Path staff = homes.resolve("staff");
+        for (String name : List.of("ada", "ben", "pia")) PERSON.chown(Files.createDirectories(staff.resolve(name)));
+        SystemAccountMapping accounts = new SystemAccountMapping(Map.of("*", "*"));
+        var nested = new NestedHomes(homes, new HomeLabels(homes), accounts, user -> staff.resolve(user.value()));
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Map<Owner, Path> found = nested.find(List.of(), entry -> {
+            if (staff.equals(entry.getParent()) && isFirst.getAndSet(false)) Files.delete(entry);
+            return OptionalInt.of((int) Files.getAttribute(entry, "unix:uid"));
+        });
+        assertThat(found).hasSize(2);
     }
 
     @Test
