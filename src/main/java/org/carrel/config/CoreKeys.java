@@ -166,7 +166,7 @@ public final class CoreKeys {
     static final Setting<UidRange> SESSIONS_EXTRA_UIDS = SESSIONS.declare(
                     "extra-uids", parsedBy(SettingsReader::uidRange))
             .scope(SettingScope.LOCAL)
-            .help("A [second range of UIDs](security.md#add-more-uids) for users, such as `700000000-700049999`.");
+            .help("A [second range of UIDs](security.md#add-more-uids) for users, such as `700000000-700099999`.");
     static final Setting<Duration> SESSIONS_LOGS = SESSIONS.declare(
                     "logs", duration(Duration.ofMinutes(10), Duration.ofDays(3660)))
             .byDefault(SessionLogSettings.DEFAULT.keep())

@@ -21,7 +21,7 @@ public record UidRange(int first, int last) {
     }
 
     public static UidRange parse(String text) {
-        require(text.matches("[0-9]{1,9}-[0-9]{1,9}"), "must be a range such as 700000000-700049999");
+        require(text.matches("[0-9]{1,9}-[0-9]{1,9}"), "must be a range such as 700000000-700099999");
         int dash = text.indexOf('-');
         return new UidRange(Integer.parseInt(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));
     }
