@@ -53,7 +53,7 @@ export async function sendBatch({ method, path, value, body, continueAfter }, ro
         while (count < part.length && !isStopped && !signal?.aborted)
           await receive(part[count], sendOne(part[count++]));
       }
-      if (count < part.length && !isStopped) throw unreachable();
+      if (count < part.length && !isStopped) throw interrupted();
     }
   } catch (error) {
     if (!signal?.aborted) throw error;
@@ -102,7 +102,7 @@ async function send(method, url, body, signal) {
   if (!new Headers(headersOf("application/json")).get("X-Carrel-Token")) await me();
   const headers = { ...headersOf("application/json"), Accept: "*/*" };
   const response = await fetch(url, { method, headers, signal, body: body && JSON.stringify(body) }).catch(() =>
-    Promise.reject(unreachable()),
+    Promise.reject(interrupted()),
   );
   return answerOf(response);
 }
@@ -113,7 +113,7 @@ async function send(method, url, body, signal) {
  */
 async function* rowEvents(response) {
   const reader = /** @type {ReadableStream<any>} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
-  const read = () => reader.read().catch(() => Promise.reject(unreachable()));
+  const read = () => reader.read().catch(() => Promise.reject(interrupted()));
   let rest = "";
   for (let piece = await read(); !piece.done; piece = await read()) {
     const events = (rest + piece.value).split("\n\n");
@@ -122,6 +122,7 @@ async function* rowEvents(response) {
   }
 }
 
-function unreachable() {
-  return new Trouble(0, t("trouble.unreachable"));
+/** The server may have finished rows whose results never arrived. */
+function interrupted() {
+  return new Trouble(0, t("trouble.interrupted"));
 }

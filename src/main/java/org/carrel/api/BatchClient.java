@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.carrel.base.json.Json;
 
 /// Applies an operation without a request body to many rows, in one request (ADR 156). A server of 0.17.0 has no
@@ -31,8 +32,12 @@ public record BatchClient(ApiClient client, String batchPath, String method, Str
     }
 
     /// Throws the first failure, after which no further row is started.
-    public void sendUntilFailure(List<String> values) throws IOException {
-        send(values, true, (_, response) -> response.body());
+    /// @param onDone receives the value of each row that has succeeded
+    public void sendUntilFailure(List<String> values, Consumer<String> onDone) throws IOException {
+        send(values, true, (value, response) -> {
+            response.body();
+            onDone.accept(value);
+        });
     }
 
     private void send(List<String> values, boolean stopsAtFailure, Listener listener) throws IOException {

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
@@ -18,21 +19,23 @@ public final class StateLocation {
     private StateLocation() {}
 
     /// Returns the default directory if the settings name none, or cannot be read.
-    public static Path find(Map<String, String> environment, DefaultPaths defaults) {
+    /// @param onUnreadable receives the settings file if it cannot be parsed
+    public static Path find(Map<String, String> environment, DefaultPaths defaults, Consumer<Path> onUnreadable) {
         Path file = Configuration.namedFile(environment)
                 .orElseGet(defaults::settingsFile)
                 .toAbsolutePath()
                 .normalize();
-        SettingsReport.Collector ignored = new SettingsReport.Collector();
+        SettingsReport.Collector findings = new SettingsReport.Collector();
         SourcePosition where = SourcePosition.of(VARIABLE);
         String override = environment.get(VARIABLE);
         Optional<SettingsTree.Fields> tree = override != null
                 ? Optional.of(SettingsTree.Fields.empty(where)
                         .with(CoreKeys.STATE_DIRECTORY.key(), new SettingsTree.Text(where, override.strip(), true)))
-                : Optional.of(file).filter(Files::exists).flatMap(it -> YamlTreeParser.file(it, "", ignored));
+                : Optional.of(file).filter(Files::exists).flatMap(it -> YamlTreeParser.file(it, "", findings));
+        if (findings.hasErrors()) onUnreadable.accept(file);
         Path base = Optional.ofNullable(file.getParent()).orElse(file);
-        return tree.flatMap(it ->
-                        new SectionReader(CoreKeys.TOP_LEVEL, it, "", ignored).location(CoreKeys.STATE_DIRECTORY, base))
+        return tree.flatMap(it -> new SectionReader(CoreKeys.TOP_LEVEL, it, "", findings)
+                        .location(CoreKeys.STATE_DIRECTORY, base))
                 .orElseGet(defaults::state);
     }
 }

@@ -44,9 +44,7 @@ public final class Main {
         Optional<RootPreloader> ahead =
                 args.length > 0 && args[0].equals("up") ? RootPreloader.start() : Optional.empty();
         System.exit(CarrelCommand.execute(
-                CommandEnvironment.ofThisProcess(UpgradeCommand::localSockets),
-                commands(ahead),
-                args));
+                CommandEnvironment.ofThisProcess(UpgradeCommand::localSockets), commands(ahead), args));
     }
 
     /// Returns the commands of the server, the tools and the features.

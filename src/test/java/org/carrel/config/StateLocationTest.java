@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,8 +15,11 @@ class StateLocationTest {
     @TempDir
     Path directory;
 
+    private final List<Path> unreadable = new ArrayList<>();
+
     private Path find(Map<String, String> environment) {
-        return StateLocation.find(environment, new DefaultPaths(directory, directory.resolve("default"), directory));
+        return StateLocation.find(
+                environment, new DefaultPaths(directory, directory.resolve("default"), directory), unreadable::add);
     }
 
     private void write(String settings) throws IOException {
@@ -43,5 +48,6 @@ class StateLocationTest {
             write(settings);
             assertThat(find(Map.of())).as(settings).isEqualTo(directory.resolve("default"));
         }
+        assertThat(unreadable).as("only the first file has invalid syntax").hasSize(1);
     }
 }

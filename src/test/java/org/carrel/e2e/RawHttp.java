@@ -1,11 +1,11 @@
 package org.carrel.e2e;
 
-import java.time.Duration;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /// The response to a request sent to 127.0.0.1 on a new connection. The test controls every request header, including
 /// `Host`.

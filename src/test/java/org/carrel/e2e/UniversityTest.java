@@ -69,7 +69,8 @@ class UniversityTest {
                 machines.node(number).startAgain(InstalledRelease.FIRST_START_TIMEOUT);
             }
             machines.awaitUp();
-            start = report("create the cache, and start 3 nodes with " + USERS + " users and " + HOMES + " homes", start);
+            start = report(
+                    "create the cache, and start 3 nodes with " + USERS + " users and " + HOMES + " homes", start);
 
             inParallel("sessions requested", SESSIONS, PARALLEL_REQUESTS, this::startStandIn);
             awaitReady(SESSIONS);

@@ -988,6 +988,29 @@ class PagesInBrowserTest {
         assertThat(requests).singleElement().asString().contains("DELETE", "/api/v1/sessions/{}?reason=Repair");
     }
 
+    @Test
+    void an_interrupted_action_on_several_rows_says_that_more_rows_may_be_done() {
+        open("/admin");
+        String event = "event: row\ndata: " + Json.text(new BatchRow(0, 200, Map.of(), "{}")) + "\n\n";
+        page.route("**/api/v1/batch", route -> route.fulfill(new Route.FulfillOptions().setBody(event)));
+        page.getByLabel("Select this page").first().check();
+        Tables.actOnSelected(page, "Stop");
+        page.fill("#stop-reason", "Repair");
+        page.click("dialog .danger");
+        assertThat(page.locator(".toast.bad")).hasText(Pattern.compile("Done: 1 of .*more items may have been"));
+    }
+
+    /// The status 204 leaves the page open, as a response that has not arrived does.
+    @Test
+    void a_sign_in_that_takes_long_says_that_it_is_waiting() {
+        page.navigate(portal.url("/sign-in"));
+        page.route("**/sign-in", route -> route.fulfill(new Route.FulfillOptions().setStatus(204)));
+        page.fill("[name=user]", "ada");
+        page.fill("[name=password]", "secret");
+        page.keyboard().press("Enter");
+        assertThat(page.getByText("Waiting to sign in")).isVisible();
+    }
+
     /// This test covers the dialogs that no other test opens.
     @Test
     void dialogs_open_and_close_by_keyboard_and_have_no_accessibility_violations() throws IOException {

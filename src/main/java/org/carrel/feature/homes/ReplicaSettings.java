@@ -63,7 +63,8 @@ public final class ReplicaSettings {
                     Optional<Duration> every = replicas.get(EVERY);
                     long bytesPerSecond = replicas.get(BANDWIDTH);
                     int freePercent = replicas.get(FREE_PERCENT);
-                    boolean limitsSnapshots = replicas.find(LIMIT_SNAPSHOTS).orElse(LIMIT_SNAPSHOTS.defaultIn(core.defaults()));
+                    boolean limitsSnapshots =
+                            replicas.find(LIMIT_SNAPSHOTS).orElse(LIMIT_SNAPSHOTS.defaultIn(core.defaults()));
                     replicas.rejectUnknownKeys();
                     return every.map(it -> new ReplicaLimits(it, bytesPerSecond, freePercent, limitsSnapshots));
                 }

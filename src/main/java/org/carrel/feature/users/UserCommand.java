@@ -3,6 +3,7 @@ package org.carrel.feature.users;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -407,11 +408,18 @@ public final class UserCommand extends CommandWithSubcommands {
             if (!yes && !environment().confirm("Remove " + names + "? Removed users can no longer sign in. [y/N] "))
                 throw new CommandException(
                         ExitCode.FAILED, "No users were removed. To skip the confirmation prompt, use --yes.");
-            send(client -> {
-                new BatchClient(client, ApiProtocol.PASSWORD_BATCH, "DELETE", ApiProtocol.USERS + "/{}")
-                        .sendUntilFailure(users);
-                return users;
-            });
+            List<String> removed = new ArrayList<>();
+            try {
+                send(client -> {
+                    new BatchClient(client, ApiProtocol.PASSWORD_BATCH, "DELETE", ApiProtocol.USERS + "/{}")
+                            .sendUntilFailure(users, removed::add);
+                    return users;
+                });
+            } finally {
+                if (users.size() > 1 && removed.size() < users.size())
+                    printlnError("Removed " + removed.size() + " of " + users.size() + " users, and stopped at "
+                            + users.get(removed.size()) + ".");
+            }
             printResult(Map.of("removed", users), "Removed " + names + ".");
             warnAboutUsersFile();
             return ExitCode.OK.code();

@@ -1,7 +1,5 @@
 package org.carrel.server.command;
 
-import org.carrel.config.StateLocation;
-import java.util.stream.Stream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,11 +11,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.carrel.base.ProgramVersion;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.DefaultPaths;
+import org.carrel.config.StateLocation;
 import org.carrel.gateway.restart.HandoverMessage.Me;
 import org.carrel.gateway.restart.Predecessor;
 import org.carrel.server.FeatureSet;
@@ -106,7 +106,12 @@ public final class UpgradeCommand implements Callable<Integer> {
     /// running. Requests through these sockets need no token.
     public static List<Path> localSockets() {
         DefaultPaths defaults = DefaultPaths.forCurrentUser();
-        return Stream.of(StateLocation.find(System.getenv(), defaults), defaults.demo("n1").state())
+        Path state = StateLocation.find(
+                System.getenv(),
+                defaults,
+                file -> System.err.println("Warning: could not read " + file
+                        + ", so this command may not find the server. For details, run: carrel check"));
+        return Stream.of(state, defaults.demo("n1").state())
                 .map(one -> one.resolve("agent").resolve("local.sock"))
                 .toList();
     }

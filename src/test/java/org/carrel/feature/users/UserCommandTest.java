@@ -127,6 +127,7 @@ class UserCommandTest {
             assertThat(run("add", name)).isZero();
         server.requests.clear();
         assertThat(run("remove", "ben", "cyd", "nobody-here", "dan", "--yes")).isEqualTo(4);
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("Removed 2 of 4 users, and stopped at nobody-here.");
         assertThat(findUser("ben")).isEmpty();
         assertThat(findUser("cyd")).isEmpty();
         assertThat(findUser("dan")).isPresent();

@@ -182,7 +182,12 @@ public final class ReplicaMessages {
 
     /// @param label the label in the format of `HomeLabel.text`
     /// @param ageMillis the time since the walk started. If it is missing, the longest possible walk is assumed
-    public record Confirm(String user, String label, String fingerprint, boolean empty, @Nullable Long ageMillis) {
+    public record Confirm(
+            String user,
+            String label,
+            String fingerprint,
+            boolean empty,
+            @Nullable Long ageMillis) {
         private static final Duration DEFAULT_AGE = Duration.ofMinutes(2);
 
         static Confirm of(ReplicaService.HomeState home) {
