@@ -3,6 +3,7 @@
 # Each record of the input is "SIZE MTIME PATH" and ends with a NUL. BASIS is an empty directory. The replica is only
 # read. The exit status is 0 if there is no such file, or one of the two constants below.
 use strict;
+use warnings;
 
 # The files are a large part of the replica, so comparing all files is cheaper than sending these again.
 my $COMPARE_ALL = 200;
@@ -13,8 +14,8 @@ my $MAX_RESENT_SHARE = 0.1;
 my ($replica, $basis) = @ARGV;
 my (%is_hidden, $hidden_bytes);
 binmode STDIN;
-$/ = "\0";
-while (my $record = <STDIN>) {
+local $/ = "\0";
+while (my $record = readline *STDIN) {
   my ($size, $time, $path) = $record =~ m{\A(\d+) (-?\d+) \./(.+)\0\z}s or next;
   my @stat = lstat "$replica/$path" or next;
   next unless -f _ && $size > 0 && $stat[7] == $size && $stat[9] == $time && is_inside($replica, $path);
@@ -23,7 +24,7 @@ while (my $record = <STDIN>) {
 exit 0 unless %is_hidden;
 
 open(my $du, '-|', qw(timeout 20 du --summarize --apparent-size --block-size=1), $replica) or die "du: $!\n";
-my ($total_bytes) = <$du> =~ /\A(\d+)/;
+my ($total_bytes) = (<$du> // q{}) =~ /\A(\d+)/;
 close $du;
 exit $COMPARE_ALL if $total_bytes && $hidden_bytes > $MAX_RESENT_SHARE * $total_bytes;
 

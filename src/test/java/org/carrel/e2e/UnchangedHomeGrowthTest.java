@@ -27,8 +27,7 @@ class UnchangedHomeGrowthTest {
     private static final int FULL_SIZE = 100_000;
     private static final int FILES = Integer.getInteger("carrel.files", FULL_SIZE);
     private static final double MAX_RATIO = 1.5;
-    private static final int CYCLES = 3;
-    private static final int DU_RUNS = 5;
+    private static final int CYCLES = 6;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /// Everything that a cycle can write to, below the node's state directory.
@@ -62,13 +61,19 @@ class UnchangedHomeGrowthTest {
             // The first copy may have started too soon after the last change, which causes a second one.
             for (int cycle = 0; cycle < 2; cycle++) awaitRead(marker);
 
+            awaitEndOfCycle(carrel);
             Map<String, Object> written = changeTimes(state);
             Cpu before = cpu(carrel);
-            for (int cycle = 0; cycle < CYCLES; cycle++) awaitRead(marker);
+            // The machine's speed varies, so each cycle is followed by its own run of du.
+            double duTicks = 0;
+            for (int cycle = 0; cycle < CYCLES; cycle++) {
+                awaitRead(marker);
+                awaitEndOfCycle(carrel);
+                duTicks += duTicks(marker) / CYCLES;
+            }
             double cycleTicks = (cpu(carrel).all() - before.all()) / (double) CYCLES;
             long writes = countChanges(written, state);
 
-            awaitEndOfCycle(carrel);
             written = changeTimes(state);
             carrel.stop();
             carrel.startAgain();
@@ -80,7 +85,6 @@ class UnchangedHomeGrowthTest {
             awaitRead(marker);
             long restartWrites = countChanges(written, state);
 
-            double duTicks = duTicks(home);
             double restartRatio = (after.programs() - before.programs()) / duTicks;
             System.out.println("| unchanged home | files | CPU, as a multiple of du | paths written |");
             print("a cycle", cycleTicks / duTicks, writes);
@@ -185,10 +189,11 @@ class UnchangedHomeGrowthTest {
         return new Cpu(Long.parseLong(fields[11]) + Long.parseLong(fields[12]) + children, children);
     }
 
-    private static double duTicks(Path home) throws Exception {
+    /// Walks the library without the marker, whose access time shows the cycles.
+    private static double duTicks(Path marker) throws Exception {
         long before = cpu(ProcessHandle.current()).programs();
-        for (int count = 0; count < DU_RUNS; count++) run("du", "-s", home.toString());
-        return Math.max(1, cpu(ProcessHandle.current()).programs() - before) / (double) DU_RUNS;
+        run("sh", "-c", "exec du -s \"$1\"/package*", "sh", marker.getParent().toString());
+        return Math.max(1, cpu(ProcessHandle.current()).programs() - before);
     }
 
     private static void run(String... command) throws Exception {
