@@ -25,7 +25,7 @@ final class HomeFingerprint {
             cd "$1" || exit
             { find . -type d -path ./.cache -prune \\
                 -o -newerct "@$2" ! -newerct "@$3" -fprintf /dev/stderr recent -quit \\
-                -o -printf '%C@ %s,' || echo failed >&2; } | sha256sum
+                -o -printf '%C@ %s,' || echo failed >&2; } | b2sum --length=256
             """;
 
     private HomeFingerprint() {}
