@@ -31,7 +31,7 @@ class RootCodeTest {
         base/logging: JsonLogEncoder LogbackSetup Logging PlainLogEncoder StartupHeartbeatLogFilter
         domain: Excerpts Require
         domain/app: Container
-        domain/home: HomeLabel Lineage SnapshotRetention StoredCopy
+        domain/home: HomeContents HomeLabel Lineage SnapshotRetention StoredCopy
         domain/machine: Endpoint MemoryUse NodeName ResourceLimits SwapSpace
         domain/session: Handle MemoryCounters MemoryKill SessionId Workspace
         domain/text: InvalidInput Message

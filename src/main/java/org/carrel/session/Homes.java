@@ -1,7 +1,9 @@
 package org.carrel.session;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.placement.HomeLocation;
+import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 
@@ -10,6 +12,22 @@ import org.carrel.domain.text.Message;
 public interface Homes {
     /// Returns where a session with this key must be placed to reach its home.
     HomeLocation of(SessionKey key);
+
+    /// Moves the home to another node if the session is better off there, or reports the progress of that move.
+    /// A placement calls this method before its first attempt, and regularly while it waits.
+    /// @param expectedWait how long the request would probably wait for room on the home node
+    default Advice advise(PlacementRequest request, Duration expectedWait) throws InterruptedException {
+        return Advice.STAY;
+    }
+
+    sealed interface Advice {
+        Advice STAY = new Stay(Optional.empty());
+
+        /// @param obstacle what prevents a move that the session needs
+        record Stay(Optional<Message> obstacle) implements Advice {}
+
+        record Moving(int percent) implements Advice {}
+    }
 
     /// Waits briefly until this node has compared the user's home directory with the replicas on other nodes.
     /// @return false if the comparison has not finished, and the caller must try again

@@ -76,6 +76,15 @@ final class PlacementChange {
                 ignoreUnresponsive = true;
                 if (phase instanceof Pausing) phase = new Pausing(now);
             }
+            case PlacementEvent.HomeMoving(var progress) -> {
+                if (phase instanceof Pausing) {
+                    stage = progress;
+                    pause(PlacementState.RENEWAL_TIMEOUT);
+                }
+            }
+            case PlacementEvent.HomeSettled() -> {
+                if (phase instanceof Pausing) pause(Duration.ZERO);
+            }
             case PlacementEvent.Renew() -> renewed = now;
             case PlacementEvent.Leave() ->
                 giveUp(Message.of("start.left-queue", "the user left the queue"), NodeEvent.Extent.LINE);
@@ -296,6 +305,12 @@ final class PlacementChange {
 
     private void onNoCapacity(Querying querying, List<NodeName> candidates) {
         Optional<Message> problem = CapacitySurvey.blockingProblem(candidates, querying.reports());
+        if (problem.filter(this::endsWithMove).isPresent()) {
+            releaseToken(querying.heldLock());
+            if (!(stage instanceof PlacementStage.MovingHome)) stage = new PlacementStage.MovingHome(0);
+            pause(PlacementState.POLL_INTERVAL);
+            return;
+        }
         if (problem.isPresent()) {
             finish(
                     new PlacementOutcome.Unplaceable(problem.get()),
@@ -315,6 +330,14 @@ final class PlacementChange {
         stage = new PlacementStage.Queued(CapacitySurvey.position(candidates, querying.reports()));
         // Query again immediately, because the request joins the nodes' queues only with its second query.
         pause(isFirst ? Duration.ZERO : pollInterval());
+    }
+
+    /// The source of a move knows the home's new location a moment before this gateway does.
+    private boolean endsWithMove(Message problem) {
+        boolean wasWaiting = !(stage instanceof PlacementStage.Looking);
+        return placementRequest.chosen().isEmpty()
+                && (problem.key().equals(PlacementStage.MovingHome.PROBLEM_KEY)
+                        || wasWaiting && problem.key().equals("home.elsewhere"));
     }
 
     private void reserveAt(List<CapacitySurvey.AvailableNode> ranked, HeldLock heldLock, Instant startedAt) {

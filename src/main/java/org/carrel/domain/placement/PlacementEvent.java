@@ -14,6 +14,12 @@ public sealed interface PlacementEvent {
     /// The user chose to start on another node instead of waiting for an unresponsive node.
     record StartElsewhere() implements PlacementEvent {}
 
+    /// The user's home is moving, so no node is asked until `HomeSettled`.
+    record HomeMoving(PlacementStage.MovingHome progress) implements PlacementEvent {}
+
+    /// The move of the user's home has succeeded or failed.
+    record HomeSettled() implements PlacementEvent {}
+
     /// The user is still waiting.
     record Renew() implements PlacementEvent {}
 

@@ -129,6 +129,26 @@ public sealed interface PlacementStage {
         }
     }
 
+    /// The user's home is moving to a node on which the session can start.
+    /// @param percent the estimated progress, from 0 to 99
+    record MovingHome(int percent) implements PlacementStage {
+        /// The key of the problem that a node reports during an automatic move.
+        public static final String PROBLEM_KEY = "home.moving-automatically";
+
+        @Override
+        public String word() {
+            return "moving-home";
+        }
+
+        @Override
+        public Message message() {
+            return Message.of(
+                    "start.moving-home",
+                    "your files are moving to another server ({percent}% done); your session will then start there",
+                    percent);
+        }
+    }
+
     record Finished(PlacementOutcome outcome) implements PlacementStage {
         @Override
         public String word() {

@@ -154,6 +154,17 @@ public final class PlacementState {
     /// @param requester the unique ID of this placement
     public static Step start(
             PlacementRequest placementRequest, String requestId, String requester, KnownNodes knownNodes, Instant now) {
+        return start(placementRequest, requestId, requester, knownNodes, new PlacementEvent.Tick(), now);
+    }
+
+    /// @param first the event that comes before the first attempt
+    public static Step start(
+            PlacementRequest placementRequest,
+            String requestId,
+            String requester,
+            KnownNodes knownNodes,
+            PlacementEvent first,
+            Instant now) {
         PlacementRequest settled = withHome(placementRequest, knownNodes);
         Progress progress = new Progress(0, 0, 0, Optional.empty(), false, List.of(), List.of(), now);
         PlacementState fresh = new PlacementState(
@@ -162,7 +173,7 @@ public final class PlacementState {
                 new Phase.Pausing(now),
                 new PlacementStage.Looking(),
                 progress);
-        return fresh.on(new PlacementEvent.Tick(), now);
+        return fresh.on(first, now);
     }
 
     /// @param now the current time, always from the same monotonic clock

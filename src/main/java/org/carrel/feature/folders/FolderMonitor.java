@@ -13,15 +13,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.launch.GroupFolder;
@@ -205,6 +209,17 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
     @Override
     public Map<Owner, Set<SessionId>> writers() {
         return grants.writers();
+    }
+
+    @Override
+    public Set<NodeName> folderNodesOf(UserId user) {
+        List<FolderSettings> all = writable();
+        if (all.isEmpty()) return Set.of();
+        UserStatus status = node.users.statuses.of(user, node.users.registry.ofHome(user));
+        return all.stream()
+                .filter(it -> AccessPolicy.mayKeepFolder(status, it.groups()))
+                .flatMap(it -> folders.location(it).or(it::node).stream())
+                .collect(Collectors.toSet());
     }
 
     @Override

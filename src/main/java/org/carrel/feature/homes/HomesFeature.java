@@ -2,6 +2,7 @@ package org.carrel.feature.homes;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -10,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
+import org.carrel.base.file.FreeSpace;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.Nodes;
@@ -36,6 +39,7 @@ import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.feature.homes.api.HomeMobility;
 import org.carrel.feature.homes.api.HomeMover;
 import org.carrel.feature.homes.api.LastHomeNodes;
 import org.carrel.feature.homes.api.ReplicaLocator;
@@ -45,9 +49,9 @@ import org.carrel.feature.homes.cli.HomeCommand;
 import org.carrel.feature.homes.cli.HomeImportCommand;
 import org.carrel.feature.homes.legacy.LegacyHomes;
 import org.carrel.feature.homes.model.ReplicaLimits;
-import org.carrel.feature.homes.service.AutomaticMoves;
 import org.carrel.feature.homes.service.ClusterReplicas;
 import org.carrel.feature.homes.service.DiskReserve;
+import org.carrel.feature.homes.service.FolderMoves;
 import org.carrel.feature.homes.service.HomeCalls;
 import org.carrel.feature.homes.service.HomeReconciler;
 import org.carrel.feature.homes.service.HomeRecord;
@@ -55,9 +59,12 @@ import org.carrel.feature.homes.service.HomeRegistry;
 import org.carrel.feature.homes.service.HomeService;
 import org.carrel.feature.homes.service.LocalHomeService;
 import org.carrel.feature.homes.service.LocalHomes;
+import org.carrel.feature.homes.service.LocalMovePlanner;
 import org.carrel.feature.homes.service.LocalReplicaService;
 import org.carrel.feature.homes.service.LocalSnapshots;
 import org.carrel.feature.homes.service.MachineShutdown;
+import org.carrel.feature.homes.service.MoveAdviser;
+import org.carrel.feature.homes.service.MovePlanner;
 import org.carrel.feature.homes.service.OtherNodesHomeProblems;
 import org.carrel.feature.homes.service.ReplicaCalls;
 import org.carrel.feature.homes.service.ReplicaService;
@@ -89,7 +96,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
 
     @Override
     public List<SettingsSection<?>> settings() {
-        return List.of(ReplicaSettings.SECTION);
+        return List.of(MoveSettings.SECTION, ReplicaSettings.SECTION);
     }
 
     @Override
@@ -194,11 +201,33 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
             node.extensions.provide(SnapshotStatus.class, snapshots);
             snapshots.start();
         }
+        startAutomaticMoves(node, running, homes, service);
         homes.setStarting(false);
         node.extensions.provide(HomeService.class, service);
-        node.extensions.provide(HomeMover.class, new AutomaticMoves(homes, service, launcher.copies(), node.time));
+        node.extensions.provide(HomeMover.class, new FolderMoves(homes, service, launcher.copies(), node.time));
         replicas.ifPresent(it -> node.extensions.provide(ReplicaService.class, it));
         addRoutes(node, running, Optional.of(service));
+    }
+
+    private static void startAutomaticMoves(
+            NodeContext node, RunningNode running, LocalHomes homes, LocalHomeService service) {
+        ClusterServices cluster = running.cluster();
+        BooleanSupplier isEnabled = () -> node.apps.configured.settings().of(MoveSettings.SECTION);
+        long startBytes = node.settings.http().limits().diskReserveBytes();
+        Path directory = node.apps.processLauncher.homesDirectory();
+        // A new node can get a home before it has created the directory.
+        service.configure(
+                () -> FreeSpace.of(Files.exists(directory) ? directory : directory.resolveSibling("."), startBytes)
+                        .spareBytes(),
+                isEnabled);
+        LocalMovePlanner planner =
+                new LocalMovePlanner(homes, running.placements()::knownNodes, cluster.views, cluster.nodes, node.time);
+        boolean hasReplicas = node.settings.of(ReplicaSettings.SECTION).isPresent();
+        MoveAdviser adviser = new MoveAdviser(
+                homes, planner, running.placements(), cluster.views, cluster.nodes, isEnabled, hasReplicas);
+        node.extensions.provide(MovePlanner.class, planner);
+        node.extensions.provide(HomeMobility.class, adviser);
+        homes.adviseWith(adviser);
     }
 
     private static DiskReserve reserve(NodeContext node, ReplicaLimits limits) {

@@ -131,6 +131,7 @@ public final class StarterConnection {
             case Request.AwaitHome it -> Optional.of(it.home().user());
             case Request.RunWorker it -> Optional.of(it.job().user());
             case Request.ReceiveReplica it -> Optional.of(it.user());
+            case Request.ReceiveHome it -> Optional.of(it.user());
             case Request.Unpack it -> Optional.of(it.user());
             case Request.BringBack it -> Optional.of(it.user());
             default -> Optional.empty();

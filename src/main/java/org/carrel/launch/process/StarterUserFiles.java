@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Alert;
+import org.carrel.domain.home.HomeContents;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
@@ -128,6 +129,22 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     public String fingerprint(Owner user, Duration minAge) throws IOException {
         return starter.ask(new Request.FingerprintHome(user, minAge), Response.Fingerprint.class)
                 .text();
+    }
+
+    @Override
+    public HomeContents inspect(Owner user) throws IOException {
+        return starter.ask(new Request.InspectHome(user), Response.Inspected.class)
+                .contents();
+    }
+
+    @Override
+    public void receiveWhole(Owner user, HomeLabel label, InputStream from, OutputStream to) throws IOException {
+        StarterConnection.requireDone(exchangeStreams(new Request.ReceiveHome(user, label), from, to));
+    }
+
+    @Override
+    public void demote(Owner user, HomeLabel label) throws IOException {
+        starter.run(new Request.DemoteHome(user, label));
     }
 
     @Override

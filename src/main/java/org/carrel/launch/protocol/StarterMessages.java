@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.Alert;
+import org.carrel.domain.home.HomeContents;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.session.SessionId;
@@ -142,6 +143,14 @@ public final class StarterMessages {
         record RestoreReplica(Owner user) implements Request {}
 
         record FlushHome(Owner user) implements Request {}
+
+        /// The response is `Inspected`.
+        record InspectHome(Owner user) implements Request {}
+
+        /// Requests `ReplicaFiles.receiveWhole`, with the same exchange as `ReceiveReplica`.
+        record ReceiveHome(Owner user, HomeLabel label) implements Request {}
+
+        record DemoteHome(Owner user, HomeLabel label) implements Request {}
 
         /// The response is `Fingerprint`.
         record FingerprintHome(Owner user, Duration minAge) implements Request {}
@@ -309,6 +318,8 @@ public final class StarterMessages {
         record Changed(boolean isChanged) implements Response {}
 
         record Fingerprint(String text) implements Response {}
+
+        record Inspected(HomeContents contents) implements Response {}
 
         /// @param name the name of the folder that was created in a home, if any
         record Folder(Optional<String> name) implements Response {}

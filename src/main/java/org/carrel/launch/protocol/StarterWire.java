@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.Alert;
+import org.carrel.domain.home.HomeContents;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.ResourceLimits;
@@ -122,7 +123,10 @@ public final class StarterWire {
         REUSED_NAME,
         MEASURE_DELETED_FILES,
         FINGERPRINT_HOME,
-        LIMIT_SNAPSHOTS
+        LIMIT_SNAPSHOTS,
+        INSPECT_HOME,
+        RECEIVE_HOME,
+        DEMOTE_HOME
     }
 
     private enum ResponseType {
@@ -153,7 +157,8 @@ public final class StarterWire {
         BYTES_BY_UID,
         FOUND_CAP,
         CHANGED_CGROUP,
-        FINGERPRINT
+        FINGERPRINT,
+        INSPECTED
     }
 
     // ---- Messages
@@ -268,6 +273,15 @@ public final class StarterWire {
                 case Request.FingerprintHome(var user, var minAge) -> {
                     write(writeEnum(out, RequestType.FINGERPRINT_HOME), user.value());
                     out.writeLong(minAge.toMillis());
+                }
+                case Request.InspectHome(var user) -> write(writeEnum(out, RequestType.INSPECT_HOME), user.value());
+                case Request.ReceiveHome(var user, var label) -> {
+                    write(writeEnum(out, RequestType.RECEIVE_HOME), user.value());
+                    write(out, label.text());
+                }
+                case Request.DemoteHome(var user, var label) -> {
+                    write(writeEnum(out, RequestType.DEMOTE_HOME), user.value());
+                    write(out, label.text());
                 }
                 case Request.RestoreReplica(var user) ->
                     write(writeEnum(out, RequestType.RESTORE_REPLICA), user.value());
@@ -391,6 +405,9 @@ public final class StarterWire {
             case FLUSH_HOME -> new Request.FlushHome(Owner.parse(text(in)));
             case FINGERPRINT_HOME ->
                 new Request.FingerprintHome(Owner.parse(text(in)), Duration.ofMillis(in.getLong()));
+            case INSPECT_HOME -> new Request.InspectHome(Owner.parse(text(in)));
+            case RECEIVE_HOME -> new Request.ReceiveHome(Owner.parse(text(in)), HomeLabel.parse(text(in)));
+            case DEMOTE_HOME -> new Request.DemoteHome(Owner.parse(text(in)), HomeLabel.parse(text(in)));
             case RESTORE_REPLICA -> new Request.RestoreReplica(Owner.parse(text(in)));
             case PRUNE_REPLICA ->
                 new Request.PruneReplica(Owner.parse(text(in)), readBoolean(in), Instant.ofEpochMilli(in.getLong()));
@@ -488,6 +505,11 @@ public final class StarterWire {
                     writeEnum(out, ResponseType.CHANGED).writeBoolean(isChanged);
                 case Response.Folder(var name) -> write(writeEnum(out, ResponseType.FOLDER), name.orElse(""));
                 case Response.Fingerprint(var text) -> write(writeEnum(out, ResponseType.FINGERPRINT), text);
+                case Response.Inspected(var contents) -> {
+                    writeEnum(out, ResponseType.INSPECTED).writeLong(contents.bytes());
+                    out.writeLong(contents.entries());
+                    write(out, contents.obstacle());
+                }
                 case Response.Slurm(var output) -> {
                     writeEnum(out, ResponseType.SLURM).writeInt(output.status());
                     write(out, output.text());
@@ -531,6 +553,7 @@ public final class StarterWire {
             case FOUND_COPIES -> new Response.FoundCopies(list(in, StarterWire::copy));
             case CHANGED -> new Response.Changed(readBoolean(in));
             case FOLDER -> new Response.Folder(optionalText(in));
+            case INSPECTED -> new Response.Inspected(new HomeContents(in.getLong(), in.getLong(), text(in)));
             case FINGERPRINT -> new Response.Fingerprint(text(in));
             case SLURM -> new Response.Slurm(new SlurmRunner.Output(in.getInt(), text(in), text(in)));
             case REFUSED -> new Response.Refused(message(in));

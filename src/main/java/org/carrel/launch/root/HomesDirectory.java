@@ -290,6 +290,26 @@ public final class HomesDirectory implements StoredCopies {
                 && !Uids.isInCarrelRange((int) Files.getAttribute(files, "unix:uid"));
     }
 
+    boolean isOfSystemAccount(Owner user) throws IOException {
+        return separateUids && !Uids.isInCarrelRange(owners.of(user).uid());
+    }
+
+    /// Replaces the replica with the home directory, whose files must have been flushed.
+    void demote(Path home, StoredCopy previous, HomeLabel label) throws IOException {
+        Owner user = previous.user();
+        labels.locked(user, () -> {
+            setAsidePartialImport(user, label);
+            ReplicaDirectory replica = replica(user);
+            replica.markIncomplete(home, false);
+            Instant now = label.transfer().orElseThrow().at();
+            // The old label is safe for the newer files, so a crash in between does no harm.
+            replica.adopt(home, now, previous.label().transfer().map(HomeLabel.Transfer::at));
+            labels.write(name(previous), label);
+            labels.write(user.value(), HomeLabel.NONE);
+            return true;
+        });
+    }
+
     /// Replaces the replica of a home directory with the files of a completed transfer.
     void commit(StoredCopy previous, HomeLabel label, Instant now) throws IOException {
         boolean isDone = ifUnchanged(previous, () -> {
@@ -362,11 +382,21 @@ public final class HomesDirectory implements StoredCopies {
             boolean wasNeverHome =
                     previous.account().isPresent() && previous.lineage().isEmpty();
             Path home = homePaths.of(user);
+            if (wasNeverHome && !hasMembers(user)) deleteIfEmpty(home);
             setAside(user, wasNeverHome);
             labels.write(user.value(), label.withoutTransfer());
             Durable.rename(files, home);
             return true;
         });
+    }
+
+    /// Apps that keep no files leave empty directories, which would otherwise pile up with every move.
+    private static void deleteIfEmpty(Path directory) {
+        try {
+            if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) Files.delete(directory);
+        } catch (IOException notEmpty) {
+            // The caller sets the directory aside.
+        }
     }
 
     /// Returns the account label for a directory whose place another one takes. The directory may have changed since

@@ -18,6 +18,7 @@ import org.carrel.base.KeyedPermits;
 import org.carrel.base.file.FileTimeoutException;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.base.file.WriteFault;
+import org.carrel.domain.home.HomeContents;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
@@ -536,6 +537,27 @@ public final class LocalUserFiles implements UserFiles {
     public String fingerprint(Owner user, Duration minAge) throws IOException, InterruptedException {
         requireResponsive(user);
         return replicas.fingerprint(user, minAge);
+    }
+
+    @Override
+    public HomeContents inspect(Owner user) throws IOException, InterruptedException {
+        requireResponsive(user);
+        return replicas.inspect(user);
+    }
+
+    @Override
+    public void receiveWhole(Owner user, HomeLabel label, InputStream from, OutputStream to)
+            throws IOException, InterruptedException {
+        requireResponsive(user);
+        timed(homes.pathOf(user), () -> claimUid(user, label.account()));
+        replicas.receiveWhole(user, label, from, to);
+        timed(directories.homes(), this::openAndRemember);
+    }
+
+    @Override
+    public void demote(Owner user, HomeLabel label) throws IOException, InterruptedException {
+        requireResponsive(user);
+        replicas.demote(user, label);
     }
 
     @Override

@@ -112,9 +112,14 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     /// Replaces the replica with the files of the finished transfer. The previous replica becomes a snapshot.
     /// @param replicaTime the time in the label of the previous replica
     void commit(Instant now, Optional<Instant> replicaTime) throws IOException {
+        adopt(root.resolve(INCOMING), now, replicaTime);
+    }
+
+    /// Works like `commit`, for any directory on the same file system.
+    void adopt(Path files, Instant now, Optional<Instant> replicaTime) throws IOException {
         Path complete = root.resolve("complete");
         if (Files.exists(complete)) rotate(now, replicaTime);
-        Files.move(root.resolve(INCOMING), complete, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(files, complete, StandardCopyOption.ATOMIC_MOVE);
         rotate(now, replicaTime);
     }
 

@@ -24,6 +24,7 @@ import org.carrel.base.Threads;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
+import org.carrel.domain.home.HomeContents;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.HomeLabel.Transfer;
 import org.carrel.domain.home.StoredCopy;
@@ -86,17 +87,19 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
             exec rsync "$@" rsync://replica/home/ "$CARREL_INTO"
             """;
 
-    /// The options for every transfer. Devices, sockets, pipes and caches are not copied.
+    /// The options for every transfer. Devices, sockets and pipes are not copied.
     private static final List<String> COMMON_OPTIONS = List.of(
-            "--quiet",
-            "--recursive",
-            "--links",
-            "--perms",
-            "--times",
-            "--hard-links",
-            "--sparse",
-            "--timeout=120",
-            "--exclude=/.cache/");
+            "--quiet", "--recursive", "--links", "--perms", "--times", "--hard-links", "--sparse", "--timeout=120");
+
+    /// A script that starts a transfer (`$2`) with hard links to the files of the replica (`$1`), which is several
+    /// times faster than `--link-dest`. Files with two names are left out, because rsync would keep them
+    /// linked even if the home no longer does. rsync fills every gap, so errors are ignored.
+    private static final String LINK_REPLICA = """
+        export LC_ALL=C
+        cp --archive --link "$1/." "$2" 2>/dev/null
+        find "$2" -type d ! -perm -u+rwx -exec chmod u+rwx {} \\; -o ! -type d -printf '%20i %p\\0' |
+          sort -z | uniq -z -D -w 20 | cut -z -b 22- | xargs -0 -r rm -f --
+        """;
 
     /// A script that fills the gaps in a transfer (`$2`). For each missing file, it creates a hard link to the
     /// version in the previous replica (`$1`).
@@ -228,9 +231,7 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
             throws IOException, InterruptedException {
         Transfer transfer = label.transfer().orElseThrow();
         ReplicaDirectory replica = homes.replica(user);
-        StoredCopy previous = homes.find(user, Kind.REPLICA);
-        if (previous.label().equals(HomeLabel.NONE) && homes.relabel(previous, label.accountOnly()))
-            previous = previous.with(label.accountOnly());
+        StoredCopy previous = labeledReplica(user, label);
         // With -F, users can exclude more files in a `.rsync-filter`.
         List<String> options = new ArrayList<>(List.of("-F"));
         boolean isVerifying = transfer.verified().equals(transfer.at());
@@ -251,7 +252,7 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
                 options.add("--link-dest=" + (plan.action() == Action.USE_BASIS ? basis : replica.current()));
                 if (isVerifying || plan.action() == Action.COMPARE_ALL) options.add("--checksum");
             }
-            String missing = receive(user, incoming, bytesPerSecond, options, data, to);
+            String missing = receive(user, incoming, inBackground(bytesPerSecond, options), data, to);
             if (!missing.isEmpty() && previous.exists()) replica.run(KEEP_UNREADABLE, replica.current(), incoming);
             // Do not replace a replica with an empty home. A sender that reports a lineage has already checked this,
             // but earlier Carrel versions do neither.
@@ -272,6 +273,54 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         }
     }
 
+    private StoredCopy labeledReplica(Owner user, HomeLabel label) throws IOException {
+        StoredCopy replica = homes.find(user, Kind.REPLICA);
+        boolean isLabeled = replica.label().equals(HomeLabel.NONE) && homes.relabel(replica, label.accountOnly());
+        return isLabeled ? replica.with(label.accountOnly()) : replica;
+    }
+
+    @Override
+    public HomeContents inspect(Owner user) throws IOException, InterruptedException {
+        if (homes.isOfSystemAccount(user)) return new HomeContents(0, 0, "it belongs to a system account");
+        Path home = existingHome(user);
+        return HomeInspection.of(home, asOwner(user, home));
+    }
+
+    @Override
+    public void receiveWhole(Owner user, HomeLabel label, InputStream from, OutputStream to)
+            throws IOException, InterruptedException {
+        if (homes.isOfSystemAccount(user)) throw new IOException(user + " has a system account on the receiving node");
+        ReplicaDirectory replica = homes.replica(user);
+        StoredCopy previous = labeledReplica(user, label);
+        Path incoming = replica.prepare(ReplicaDirectory.INCOMING);
+        try {
+            List<String> options = new ArrayList<>(List.of("--specials"));
+            if (previous.exists()) {
+                replica.run(LINK_REPLICA, replica.current(), incoming);
+                options.addAll(List.of("--checksum", "--delete", "--force", "--copy-dest=" + replica.current()));
+            }
+            String missing = receive(user, incoming, options, from, to);
+            if (!missing.isEmpty()) throw new IOException("could not read all files of " + user + ": " + missing);
+            replica.markIncomplete(incoming, false);
+            Durable.flushTrees(List.of(replica.root()));
+            homes.commit(previous, label, label.transfer().orElseThrow().at());
+        } finally {
+            replica.delete(incoming);
+        }
+    }
+
+    @Override
+    public void demote(Owner user, HomeLabel label) throws IOException, InterruptedException {
+        if (homes.hasMembers(user) || homes.isOfSystemAccount(user))
+            throw new IOException("the home directory of " + user + " cannot become a replica");
+        Path home = existingHome(user);
+        StoredCopy previous = labeledReplica(user, label);
+        // This removes the remains of an interrupted transfer.
+        Path incoming = homes.replica(user).prepare(ReplicaDirectory.INCOMING);
+        Files.delete(incoming);
+        homes.demote(home, previous, label);
+    }
+
     /// Returns the time from which the replica may lack hidden changes, if it is known. The time of another sender
     /// says nothing about this sender's files.
     private static Optional<Instant> changesSince(StoredCopy previous, Transfer next) {
@@ -289,7 +338,7 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         ReplicaDirectory replica = homes.replica(user);
         Path returned = replica.prepare(ReplicaDirectory.RETURNED);
         try {
-            String missing = receive(user, returned, bytesPerSecond, comparedWith(home), from, to);
+            String missing = receive(user, returned, inBackground(bytesPerSecond, comparedWith(home)), from, to);
             // The sender keeps its copy, so an administrator can still find these files.
             if (!missing.isEmpty())
                 log.warn(
@@ -360,14 +409,19 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         homes.replica(user).limitSnapshots(maxBytes, now);
     }
 
+    /// Adds the options of a transfer for which no user waits.
+    private static List<String> inBackground(long bytesPerSecond, List<String> options) {
+        Stream<String> limits = Stream.of("--exclude=/.cache/", "--bwlimit=" + Math.max(1, bytesPerSecond >> 10));
+        return Stream.concat(limits, options.stream()).toList();
+    }
+
     /// Receives files into `into`.
     /// @return a description of the files that the sender could not read, or an empty string if there were none
-    private String receive(
-            Owner user, Path into, long bytesPerSecond, List<String> options, InputStream from, OutputStream to)
+    private String receive(Owner user, Path into, List<String> options, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", RECEIVE_SCRIPT, "carrel-receive"));
         command.addAll(COMMON_OPTIONS);
-        command.add("--bwlimit=" + Math.max(1, bytesPerSecond >> 10));
+
         command.addAll(options);
         String errorMessage = "could not copy the home directory of " + user;
         // Returned files are compared with the home.

@@ -259,6 +259,13 @@ public final class Starter implements AutoCloseable {
             case Request.FlushHome(var user) -> done(() -> userFiles.flush(user));
             case Request.FingerprintHome(var user, var minAge) ->
                 new Response.Fingerprint(userFiles.fingerprint(user, minAge));
+            case Request.InspectHome(var user) -> new Response.Inspected(userFiles.inspect(user));
+            case Request.ReceiveHome(var user, var label) ->
+                stream(client, watchdog, (from, to) -> {
+                    userFiles.receiveWhole(user, label, from, to);
+                    return new Response.Done();
+                });
+            case Request.DemoteHome(var user, var label) -> done(() -> userFiles.demote(user, label));
             case Request.RestoreReplica(var user) -> done(() -> userFiles.restore(user));
             case Request.PruneReplica(var user, var isObsolete, var now) ->
                 done(() -> userFiles.prune(user, isObsolete, now));

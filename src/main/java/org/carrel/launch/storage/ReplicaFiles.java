@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.carrel.domain.home.HomeContents;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.Owner;
@@ -65,4 +66,17 @@ public interface ReplicaFiles {
     /// Deletes a few of the least useful snapshots, if all of them would exceed `maxBytes` at the size of the newest
     /// one. Call this method after each transfer. See `SnapshotRetention.surplus` for what stays.
     void limitSnapshots(Owner user, long maxBytes, Instant now) throws IOException, InterruptedException;
+
+    /// Walks through the user's home directory once, before a move.
+    HomeContents inspect(Owner user) throws IOException, InterruptedException;
+
+    /// Works like `receive`, but for a home that is about to move here. No file is excluded, all contents are
+    /// compared, and the transfer fails if any file is missing.
+    void receiveWhole(Owner user, HomeLabel label, InputStream from, OutputStream to)
+            throws IOException, InterruptedException;
+
+    /// Turns the user's home directory into the replica, after the home has moved. Any previous replica becomes a
+    /// snapshot. This is the reverse of `restore`.
+    /// @param label the label of the new replica
+    void demote(Owner user, HomeLabel label) throws IOException, InterruptedException;
 }

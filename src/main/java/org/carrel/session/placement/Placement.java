@@ -12,11 +12,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.carrel.cluster.JoinWait;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.placement.Eligibility;
+import org.carrel.domain.placement.ExpectedWait;
 import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementEvent;
 import org.carrel.domain.placement.PlacementOutcome;
@@ -65,6 +67,7 @@ final class Placement {
     private volatile @Nullable Thread thread;
 
     /// The dependencies that all placements of a gateway share.
+    /// @param waits estimates the wait at a position in the queue
     /// @param completion called when a placement finishes
     /// @param limiter limits how many placements query nodes concurrently
     record Context(
@@ -74,6 +77,7 @@ final class Placement {
             ConcurrencyLimiter limiter,
             PlacementReadiness ready,
             InstantSource time,
+            BiFunction<Integer, PlacementRequest, Optional<ExpectedWait>> waits,
             Consumer<Placement> completion) {}
 
     Placement(PlacementRequest request, String ticket, String placementId, Context context) {
@@ -147,8 +151,9 @@ final class Placement {
         try {
             if (!awaitTurn()) return;
             boolean mayRepeat = true;
+            HomeMoveWatch homeMove = new HomeMoveWatch(request, context);
             KnownNodes knownNodes = context.nodeTracker().current();
-            PlacementState.Step step = PlacementState.start(request, ticket, placementId, knownNodes, now());
+            PlacementState.Step step = firstStep(homeMove, placementId, knownNodes);
             while (true) {
                 PlacementState placementState =
                         step.next().withCurrentHome(context.homes().of(request.key()));
@@ -160,12 +165,20 @@ final class Placement {
                     if (!awaitTurn()) return;
                     if (startsElsewhere) events.add(new PlacementEvent.StartElsewhere());
                     knownNodes = context.nodeTracker().current();
-                    step = PlacementState.start(request, ticket, placementId + ".2", knownNodes, now());
+                    step = firstStep(homeMove, placementId + ".2", knownNodes);
                     continue;
                 }
-                publish(placementState.stage());
+                publish(homeMove.explain(placementState.stage()));
                 if (placementState.isDone()) return;
                 if (placementState.isPaused() && !permit.isWaiting()) permit.release();
+                Optional<PlacementEvent> moved = homeMove.poll(placementState);
+                if (moved.isPresent()) {
+                    // The home's new location must be known before the next attempt.
+                    step = placementState
+                            .withCurrentHome(context.homes().of(request.key()))
+                            .on(moved.get(), now());
+                    continue;
+                }
                 PlacementEvent event = events.poll(pollTimeout(placementState).toNanos(), TimeUnit.NANOSECONDS);
                 KnownNodes newer = context.nodeTracker().current();
                 boolean nodesChanged = newer != knownNodes;
@@ -201,6 +214,12 @@ final class Placement {
             permit.release();
             context.completion().accept(this);
         }
+    }
+
+    private PlacementState.Step firstStep(HomeMoveWatch homeMove, String requester, KnownNodes knownNodes)
+            throws InterruptedException {
+        PlacementEvent first = homeMove.firstEvent();
+        return PlacementState.start(homeMove.withCurrentHome(), ticket, requester, knownNodes, first, now());
     }
 
     /// Waits until this node has joined, the request is no longer too early, and the placement has a permit.

@@ -148,6 +148,7 @@ public final class Placements implements Starts, AutoCloseable {
                 new ConcurrencyLimiter(MAX_CONCURRENT_QUERIES),
                 new PlacementReadiness(parts.self().ready(), nodes.joinWait(), nodeTracker, views),
                 parts.time(),
+                this::estimateWait,
                 this::onFinished);
         this.choices = new UserChoices(new AllowedOptionsCache(
                 nodeTracker::current,
@@ -393,6 +394,11 @@ public final class Placements implements Starts, AutoCloseable {
                 && nodeTracker.quotaServer().equals(Optional.of(me));
     }
 
+    /// Returns the gateway that acts for the cluster, which may be this node.
+    public NodeName leadingGateway() {
+        return nodeTracker.quotaServer().orElse(me);
+    }
+
     public KnownNodes knownNodes() {
         return nodeTracker.current();
     }
@@ -456,9 +462,11 @@ public final class Placements implements Starts, AutoCloseable {
     }
 
     /// Returns whether only high load delays the placement, as in a burst of requests. This is the case if no node
-    /// has been asked yet, or if all nodes that failed to respond in time are still up.
+    /// has been asked yet, or if all nodes that failed to respond in time are still up. A move of the home
+    /// also ends by itself.
     private boolean isOnlyBusy(PlacementStage placementStage) {
         return placementStage instanceof PlacementStage.Looking
+                || placementStage instanceof PlacementStage.MovingHome
                 || placementStage instanceof PlacementStage.HolderUnresponsive(var nodes)
                         && nodes.stream().allMatch(nodeTracker.current()::isUp);
     }

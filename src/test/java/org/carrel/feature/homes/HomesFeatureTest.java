@@ -104,7 +104,7 @@ class HomesFeatureTest {
                             && starting.workload().isPresent());
         }
         try (Closer _ = openNode(_ -> _ -> {}, yaml.formatted(name, keepsFiles))) {
-            var answer = moves.open(KEY.owner(), new NodeName("n2"));
+            var answer = moves.open(HomeService.Order.ofArchive(KEY.owner(), new NodeName("n2")));
             agent.stopAll(new End.Stopped("ada"), Duration.ofSeconds(20));
             assertThat(answer.toString()).contains("is in use by these sessions: survey");
         }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.carrel.base.AlertType;
+import org.carrel.domain.home.HomeContents;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
@@ -96,6 +97,9 @@ class StarterWireTest {
             new Request.ReceiveBeside(ADA, "from n3, 2026-12-23", true, 1L << 40),
             new Request.RestoreReplica(ADA),
             new Request.FlushHome(ADA),
+            new Request.InspectHome(ADA),
+            new Request.ReceiveHome(ADA, LABEL),
+            new Request.DemoteHome(ADA, LABEL),
             new Request.FingerprintHome(ADA, Duration.ofSeconds(3)),
             new Request.PruneReplica(ADA, true, Instant.ofEpochMilli(1234)),
             new Request.LimitSnapshots(ADA, 1L << 33, Instant.ofEpochMilli(1234)),
@@ -146,6 +150,7 @@ class StarterWireTest {
             new Response.Found(List.of(IDENTITY, IDENTITY)),
             new Response.FoundCopies(List.of(HELD)),
             new Response.Changed(true),
+            new Response.Inspected(new HomeContents(1L << 40, 7, "a is unreadable")),
             new Response.Fingerprint("0123456789abcdef".repeat(2)),
             new Response.Folder(Optional.of("from n1")),
             new Response.Packed(List.of("locked: Cannot open: Permission denied")),

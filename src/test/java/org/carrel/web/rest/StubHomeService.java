@@ -1,11 +1,13 @@
 package org.carrel.web.rest;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.feature.homes.service.HomeService;
 import org.carrel.support.FakeAgent;
 
@@ -36,7 +38,22 @@ final class StubHomeService implements HomeService {
     }
 
     @Override
-    public Answer<String> open(Owner user, NodeName to) {
+    public Answer<Move> fetch(Owner user, MoveReason reason, Optional<Duration> timeLimit) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Progress progress(String id) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public HomeLocations.Entry commit(String id) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Answer<Opened> open(Order order) {
         throw new AssertionError();
     }
 

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 
 /// The homes that sessions use in addition to their own: the writable group folders.
 public interface AttachedHomes {
@@ -30,4 +32,7 @@ public interface AttachedHomes {
 
     /// Returns a message for each of this node's homes that a backup cannot include.
     List<String> missingFromBackup() throws InterruptedException;
+
+    /// Returns the nodes that have a writable folder of one of the user's groups. Must not block.
+    Set<NodeName> folderNodesOf(UserId user);
 }

@@ -10,8 +10,9 @@ public interface HomeGuard {
     HomeGuard SHARED = (_, _) -> () -> {};
 
     /// Checks that the home can be used on this node.
-    /// @param isChange if true, this node becomes the home node of a user who has none. The home cannot move until
-    ///     the result is closed, and is replicated afterward
+    /// No automatic move starts until the result is closed.
+    /// @param isChange if true, this node becomes the home node of a user who has none. No manual move starts
+    ///     either, and the home is replicated afterward
     /// @throws IOException if the home is on another node, or is being moved, checked or recovered
     Closeable use(Owner user, boolean isChange) throws IOException, InterruptedException;
 }

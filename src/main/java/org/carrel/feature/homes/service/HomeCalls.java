@@ -7,8 +7,8 @@ import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 import java.io.IOException;
 import org.carrel.cluster.store.BucketDigests;
 import org.carrel.cluster.trust.Peer;
-import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.peer.rpc.NodeCall;
 import org.carrel.peer.rpc.NodeMessages.Nothing;
 import org.carrel.peer.rpc.NodeProtocol;
@@ -35,7 +35,7 @@ public final class HomeCalls {
 
     public static final NodeCall<HomeMessages.OfUser, HomeMessages.MaybeMove> LATEST = new NodeCall<>(
             "/v1/home/latest",
-            GATEWAYS,
+            ANY,
             ANY,
             HomeMessages.OfUser.class,
             HomeMessages.MaybeMove.class,
@@ -48,8 +48,28 @@ public final class HomeCalls {
             ANY,
             HomeMessages.Open.class,
             HomeMessages.Opened.class,
-            (server, _, request) -> HomeMessages.Opened.of(
-                    homes(server).open(Owner.parse(request.user()), new NodeName(request.to()))));
+            (server, _, request) -> HomeMessages.Opened.of(homes(server).open(request.order())));
+
+    /// Agents may call too, because a node that is being emptied sends its homes away.
+    public static final NodeCall<HomeMessages.Bring, HomeMessages.MaybeMove> BRING = new NodeCall<>(
+            "/v1/home/bring",
+            ANY,
+            AGENTS,
+            HomeMessages.Bring.class,
+            HomeMessages.MaybeMove.class,
+            (server, _, request) -> HomeMessages.MaybeMove.of(homes(server)
+                    .fetch(Owner.parse(request.user()), MoveReason.of(request.reason()), request.timeLimit())));
+
+    public static final NodeCall<HomeMessages.Cancel, HomeMessages.Progress> PROGRESS = new NodeCall<>(
+            "/v1/home/progress",
+            AGENTS,
+            ANY,
+            HomeMessages.Cancel.class,
+            HomeMessages.Progress.class,
+            (server, _, request) -> HomeMessages.Progress.of(homes(server).progress(request.parcel())));
+
+    public static final NodeCall<HomeMessages.Cancel, HomeRecord> COMMIT = new NodeCall<>(
+            "/v1/home/commit", AGENTS, ANY, HomeMessages.Cancel.class, HomeRecord.class, HomeCalls::commit);
 
     public static final NodeCall<HomeMessages.PieceRequest, HomeMessages.Piece> PIECE = new NodeCall<>(
             "/v1/home/piece",
@@ -68,7 +88,8 @@ public final class HomeCalls {
     private HomeCalls() {}
 
     public static void addTo(NodeProtocol protocol) {
-        protocol.add(LOCATIONS, FETCH, LATEST, OPEN, PIECE, CANCEL, ARRIVED);
+        protocol.add(LOCATIONS, FETCH, LATEST, BRING, OPEN, PROGRESS, PIECE, COMMIT, CANCEL, ARRIVED);
+        RemoteMovePlanner.addTo(protocol);
         protocol.addClient(HomeService.class, "local home directories", RemoteHomes::new);
     }
 
@@ -77,6 +98,15 @@ public final class HomeCalls {
         BucketDigests known = request.known();
         return HomeMessages.Locations.of(
                 known == null ? homes(server).locations() : homes(server).locationsDifferingFrom(known));
+    }
+
+    private static HomeRecord commit(NodeServer server, Peer peer, HomeMessages.Cancel request)
+            throws InterruptedException {
+        try {
+            return HomeRecord.of(homes(server).commit(request.parcel()));
+        } catch (IOException refused) {
+            throw new IllegalArgumentException(refused.getMessage(), refused);
+        }
     }
 
     private static Nothing cancel(NodeServer server, Peer peer, HomeMessages.Cancel request)

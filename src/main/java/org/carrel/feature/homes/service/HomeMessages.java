@@ -1,6 +1,7 @@
 package org.carrel.feature.homes.service;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -9,10 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.store.BucketDigests;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,18 +65,95 @@ public final class HomeMessages {
 
     public record OfUser(String user) {}
 
-    public record Open(String user, String to) {}
+    /// Requests a move that is not manual.
+    public record Bring(
+            String user, String reason, @Nullable Long maxMillis) {
+        static Bring of(Owner user, MoveReason reason, Optional<Duration> timeLimit) {
+            return new Bring(
+                    user.value(),
+                    reason.word(),
+                    timeLimit.map(Duration::toMillis).orElse(null));
+        }
+
+        Optional<Duration> timeLimit() {
+            return Optional.ofNullable(maxMillis).map(Duration::ofMillis);
+        }
+    }
+
+    /// @param terms Carrel 0.17.0 neither sends nor reads this field
+    public record Open(String user, String to, @Nullable Terms terms) {
+        record Terms(
+                String reason,
+                boolean viaReplica,
+                boolean hasReplica,
+                long spareBytes,
+                @Nullable Long maxMillis) {}
+
+        static Open of(HomeService.Order order) {
+            Long maxMillis = order.timeLimit().map(Duration::toMillis).orElse(null);
+            return new Open(
+                    order.user().value(),
+                    order.to().value(),
+                    new Terms(
+                            order.reason().word(),
+                            order.viaReplica(),
+                            order.hasReplica(),
+                            order.spareBytes(),
+                            maxMillis));
+        }
+
+        HomeService.Order order() {
+            if (terms == null) return HomeService.Order.ofArchive(Owner.parse(user), new NodeName(to));
+            return new HomeService.Order(
+                    Owner.parse(user),
+                    new NodeName(to),
+                    MoveReason.of(terms.reason()),
+                    terms.viaReplica(),
+                    terms.hasReplica(),
+                    terms.spareBytes(),
+                    Optional.ofNullable(terms.maxMillis()).map(Duration::ofMillis));
+        }
+    }
+
+    /// @param lineage present if the transfer is complete
+    /// @param failure present if the transfer has failed
+    public record Progress(
+            long bytes,
+            int percent,
+            @Nullable String lineage,
+            @Nullable String failure,
+            boolean allowsArchive) {
+        static Progress of(HomeService.Progress progress) {
+            return switch (progress) {
+                case HomeService.Progress.Running(var bytes, var percent) ->
+                    new Progress(bytes, percent, null, null, false);
+                case HomeService.Progress.Complete(var bytes, var lineage) ->
+                    new Progress(bytes, 0, lineage.text(), null, false);
+                case HomeService.Progress.Failed(var bytes, var reason, var allowsArchive) ->
+                    new Progress(bytes, 0, null, reason, allowsArchive);
+            };
+        }
+
+        HomeService.Progress progress() {
+            if (failure != null) return new HomeService.Progress.Failed(bytes, failure, allowsArchive);
+            if (lineage != null) return new HomeService.Progress.Complete(bytes, Lineage.parse(lineage));
+            return new HomeService.Progress.Running(bytes, percent);
+        }
+    }
 
     /// @param refused the reason for a refusal, or null
-    public record Opened(@Nullable String parcel, @Nullable String refused) {
-        public static Opened of(Answer<String> answer) {
+    /// @param canCommit false or absent if Carrel 0.17.0 sent the message
+    public record Opened(@Nullable String parcel, @Nullable String refused, boolean viaReplica, boolean canCommit) {
+        public static Opened of(Answer<HomeService.Opened> answer) {
             return switch (answer) {
-                case Answer.Done<String>(var parcel) -> new Opened(parcel, null);
-                case Answer.Refused<String>(var why) -> new Opened(null, why.text());
+                case Answer.Done<HomeService.Opened>(var it) ->
+                    new Opened(it.id(), null, it.viaReplica(), it.canCommit());
+                case Answer.Refused<HomeService.Opened>(var why) -> new Opened(null, why.text(), false, false);
             };
         }
     }
 
+    /// Names a move on its source node.
     public record Cancel(String parcel) {}
 
     public record PieceRequest(String parcel, long number) {}
@@ -112,7 +192,15 @@ public final class HomeMessages {
         }
     }
 
-    record Move(String user, @Nullable String from, String to, String state, long bytes, String why, Instant since) {
+    record Move(
+            String user,
+            @Nullable String from,
+            String to,
+            String state,
+            long bytes,
+            int percent,
+            String why,
+            Instant since) {
         static Move of(HomeService.Move move) {
             return new Move(
                     move.user().value(),
@@ -120,6 +208,7 @@ public final class HomeMessages {
                     move.to().value(),
                     move.state().name().toLowerCase(Locale.ROOT),
                     move.bytes(),
+                    move.percent(),
                     move.reason(),
                     move.since());
         }
@@ -131,6 +220,7 @@ public final class HomeMessages {
                     new NodeName(to),
                     HomeService.Move.State.valueOf(state.toUpperCase(Locale.ROOT)),
                     bytes,
+                    percent,
                     why,
                     since);
         }

@@ -95,7 +95,7 @@ final class HomeRecovery {
         Verdict verdict = new HomeCheck(homes.me(), home, replicas(user), isInUse, survey.allResponded()).verdict();
         Optional<Problem> problem = switch (verdict) {
             case Verdict.Good(), Verdict.DoNotReplicate() -> Optional.empty();
-            case Verdict.Recover(var holder) -> recover(user, holder, now);
+            case Verdict.Recover(var holder) -> recover(user, location, holder, now);
             case Verdict.Wait() -> isExpected ? Optional.empty() : Optional.of(waiting());
             case Verdict.Lost() -> isExpected ? Optional.empty() : Optional.of(lost());
         };
@@ -125,10 +125,13 @@ final class HomeRecovery {
         return "the home directory of " + user + " is being recovered from its replica; try again in a minute";
     }
 
-    private Optional<Problem> recover(Owner user, NodeName holder, Instant now) throws InterruptedException {
+    private Optional<Problem> recover(Owner user, Entry location, NodeName holder, Instant now)
+            throws InterruptedException {
         if (!homes.close(user, Message.plain(beingRecovered(user)))) return Optional.empty();
         try {
             if (homes.inUse(views.current()).contains(user)) return Optional.empty();
+            // A move may have ended since the disk was read.
+            if (!homes.registry().entry(user).equals(Optional.of(location))) return Optional.empty();
             Answer<Replica> answer = holder.equals(homes.me())
                     ? localReplicas.promote(user)
                     : nodes.at(holder).api(ReplicaService.class).recover(user, me);

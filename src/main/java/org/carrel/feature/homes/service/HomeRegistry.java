@@ -42,12 +42,14 @@ public final class HomeRegistry implements HomeLocator {
     private final NodeName me;
     private final ReplicatedMap<HomeRecord> records;
     private final HomeOwners owners;
+    private final MoveHistory history;
     private volatile BooleanSupplier hasOlderNodes = () -> false;
 
     public HomeRegistry(NodeName me, ReplicatedStore store, Accounts accounts) throws IOException {
         this.me = me;
         this.records = store.map(HomeRecord.TYPE);
         this.owners = new HomeOwners(accounts);
+        this.history = new MoveHistory(store);
         records.warnNear(
                 "homes-before-upgrade",
                 MAX_WITH_OLDER_NODES,
@@ -188,6 +190,29 @@ public final class HomeRegistry implements HomeLocator {
                     return HomeRecord.of(new Entry(me, version, owners.current(user)));
                 })
                 .entry();
+    }
+
+    /// Gives the home to another node. The record is saved first, so that this node does not use the home again even
+    /// after a power cut.
+    /// @param current the location at the start of the move
+    /// @throws IOException if the location has changed since
+    Entry handOver(Owner user, Entry current, NodeName to) throws IOException {
+        if (!entry(user).equals(Optional.of(current)))
+            throw new IOException("the home directory of " + user + " has a new location");
+        Entry next = new Entry(to, current.version() + 1, current.account());
+        try {
+            records.update(user.value(), _ -> HomeRecord.of(next));
+        } catch (IOException diskFull) {
+            // Moving homes away is the remedy for a full disk.
+            records.enforce(user.value(), _ -> HomeRecord.of(next));
+        }
+        if (!storedEntry(user).equals(Optional.of(next)))
+            throw new IOException("the home directory of " + user + " has a new location");
+        return next;
+    }
+
+    public MoveHistory history() {
+        return history;
     }
 
     /// @param listener must not block

@@ -1,21 +1,26 @@
 package org.carrel.feature.homes.service;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.cluster.store.BucketDigests;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.MoveReason;
 
 /// One node's operations for locating and moving home directories, called locally or over a peer connection. Every
 /// method may block.
 ///
-/// The destination node drives a move. It calls `open` on the source node, reads the archive piece by piece, and then
-/// calls `arrived`. The source stays the home node until the whole archive has arrived, so an interrupted move changes
-/// nothing.
+/// The destination node drives a move, with these calls to the source node (ADR 160):
+/// 1. `open` closes the home and starts the transfer.
+/// 2. `progress` follows an update of the destination's replica, or `piece` reads an archive.
+/// 3. `commit` makes the destination the home node. Until then, an interrupted move changes nothing.
+/// 4. `arrived` confirms that the destination uses the files.
 public interface HomeService {
     /// The maximum size of a piece.
     int MAX_PIECE_BYTES = 1 << 20;
@@ -39,14 +44,58 @@ public interface HomeService {
     /// @return the started move, or the reason for a refusal
     Answer<Move> fetch(Owner user, boolean files) throws IOException, InterruptedException;
 
+    /// Starts moving the user's home to this node, for a reason other than `MANUAL`. If many moves are running, the
+    /// move waits for its turn.
+    /// @param timeLimit the move fails at once if it would probably take longer
+    Answer<Move> fetch(Owner user, MoveReason reason, Optional<Duration> timeLimit)
+            throws IOException, InterruptedException;
+
     /// Returns the latest move of the user's home directory to this node. The node forgets its moves when it
     /// restarts.
     Optional<Move> latest(Owner user) throws IOException, InterruptedException;
 
-    /// Begins a move on the source node. The node starts packing the home directory and refuses new sessions that
-    /// would use it. If no piece is requested for a minute, the move is canceled.
-    /// @return the ID of the archive, or the reason for a refusal
-    Answer<String> open(Owner user, NodeName to) throws IOException, InterruptedException;
+    /// Begins a move on the source node, which then refuses new sessions that would use the home. If the destination
+    /// makes no call for a minute, the move is canceled.
+    Answer<Opened> open(Order order) throws IOException, InterruptedException;
+
+    /// @param viaReplica whether the destination can receive the home as a replica
+    /// @param hasReplica whether the destination has a replica already
+    /// @param spareBytes the disk space that the destination can give to the home
+    record Order(
+            Owner user,
+            NodeName to,
+            MoveReason reason,
+            boolean viaReplica,
+            boolean hasReplica,
+            long spareBytes,
+            Optional<Duration> timeLimit) {
+        /// Returns the order of a manual move with an archive, which is the only kind in Carrel 0.17.0.
+        public static Order ofArchive(Owner user, NodeName to) {
+            return new Order(user, to, MoveReason.MANUAL, false, false, Long.MAX_VALUE, Optional.empty());
+        }
+    }
+
+    /// @param viaReplica false if the source sends an archive
+    /// @param canCommit false if the source runs Carrel 0.17.0, which leaves the new location to the destination
+    record Opened(String id, boolean viaReplica, boolean canCommit) {}
+
+    /// Waits up to half a second for the end of a transfer to the destination's replica.
+    Progress progress(String id) throws IOException, InterruptedException;
+
+    sealed interface Progress {
+        record Running(long bytes, int percent) implements Progress {}
+
+        /// @param lineage the lineage of the complete replica
+        record Complete(long bytes, Lineage lineage) implements Progress {}
+
+        /// @param allowsArchive whether an archive may succeed instead
+        record Failed(long bytes, String reason, boolean allowsArchive) implements Progress {}
+    }
+
+    /// Records on the source node that the destination is the home node. The source never uses its directory again.
+    /// @return the new location
+    /// @throws IOException if the source has abandoned the move. The response may also have been lost
+    HomeLocations.Entry commit(String id) throws IOException, InterruptedException;
 
     /// Returns one piece of the home directory's archive. Only the next piece or the most recent piece can be
     /// requested.
@@ -65,10 +114,29 @@ public interface HomeService {
     record Piece(byte[] bytes, Optional<String> sum) {}
 
     /// @param from the previous home node, or empty if there was none
-    /// @param bytes the number of archive bytes received so far
+    /// @param bytes the number of bytes received so far
+    /// @param percent the estimated progress of a running move, or 0 if it is unknown
     /// @param reason the reason for a failure, otherwise an empty string
     record Move(
-            Owner user, Optional<NodeName> from, NodeName to, State state, long bytes, String reason, Instant since) {
+            Owner user,
+            Optional<NodeName> from,
+            NodeName to,
+            State state,
+            long bytes,
+            int percent,
+            String reason,
+            Instant since) {
+        public Move(
+                Owner user,
+                Optional<NodeName> from,
+                NodeName to,
+                State state,
+                long bytes,
+                String reason,
+                Instant since) {
+            this(user, from, to, state, bytes, 0, reason, since);
+        }
+
         public enum State {
             COPYING,
             DONE,

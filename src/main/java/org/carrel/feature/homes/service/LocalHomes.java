@@ -2,6 +2,7 @@ package org.carrel.feature.homes.service;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,11 +21,13 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.launch.storage.HomeFiles;
@@ -51,6 +54,10 @@ public final class LocalHomes implements Homes, HomeGuard {
     /// One element for each change that is being made outside a session.
     private final Queue<Owner> writers = new ConcurrentLinkedQueue<>();
 
+    /// One element for each read outside a session.
+    private final Queue<Owner> readers = new ConcurrentLinkedQueue<>();
+
+    private volatile Optional<MoveAdviser> adviser = Optional.empty();
     private volatile Consumer<Owner> useListener = _ -> {};
     private volatile Consumer<Owner> writeListener = _ -> {};
     private volatile Function<SessionKey, Set<Owner>> homesAtStart = _ -> Set.of();
@@ -139,7 +146,10 @@ public final class LocalHomes implements Homes, HomeGuard {
             if (isChanging(user)) throw new IOException("the home directory of " + user + " is being moved");
             Optional<Message> problem = homeProblem(user);
             if (problem.isPresent()) throw new IOException(problem.get().text());
-            if (!isChange) return () -> {};
+            if (!isChange) {
+                readers.add(user);
+                return () -> readers.remove(user);
+            }
             claimIfAbsent(user);
             writers.add(user);
             writeListener.accept(user);
@@ -155,6 +165,26 @@ public final class LocalHomes implements Homes, HomeGuard {
     /// Returns whether the files are being changed outside a session, or by the sessions of other owners.
     boolean isBeingWritten(Owner user) {
         return writers.contains(user) || attachedInUse().contains(user);
+    }
+
+    boolean isBeingRead(Owner user) {
+        return readers.contains(user);
+    }
+
+    /// Returns the nodes with the user's writable group folders.
+    Set<NodeName> folderNodesOf(Owner owner) {
+        return owner instanceof UserId user
+                ? attached.map(it -> it.folderNodesOf(user)).orElse(Set.of())
+                : Set.of();
+    }
+
+    public void adviseWith(MoveAdviser source) {
+        adviser = Optional.of(source);
+    }
+
+    @Override
+    public Advice advise(PlacementRequest request, Duration expectedWait) throws InterruptedException {
+        return adviser.isPresent() ? adviser.get().advise(request, expectedWait) : Advice.STAY;
     }
 
     public void follow(AttachedHomes source) {

@@ -25,9 +25,11 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.HomeLabel.Transfer;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.HomeAdditions;
@@ -164,7 +166,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     // ---- transfers
 
     @Override
-    public Answer<String> receive(Offer offer, NodeId from) throws IOException {
+    public Answer<String> receive(Offer offer, NodeId from) throws IOException, InterruptedException {
         transfers.values().removeIf(one -> {
             boolean isAbandoned = one.idleTime().compareTo(IDLE_TIMEOUT) > 0;
             if (isAbandoned) one.close();
@@ -175,9 +177,11 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         if (sender.isEmpty() || !maySend(sender.get(), offer))
             return new Answer.Refused<>("the receiving node refused the home directory of " + user
                     + ", because that node has a different location or owner on record");
-        if (transfers.size() >= MAX_TRANSFERS)
+        // `IncomingMoves` limits the moves. A move makes an update of the same replica pointless.
+        if (offer.isMove()) cancelTransfers(user);
+        else if (transfers.size() >= MAX_TRANSFERS)
             return new Answer.Refused<>("too many home directories are already being copied to the node");
-        if (restoring.contains(user) || !stored.tryLock(user))
+        if (restoring.contains(user) || !(offer.isMove() ? stored.lockSoon(user) : stored.tryLock(user)))
             return new Answer.Refused<>("the home directory of " + user + " is already being copied");
         boolean isStarted = false;
         try {
@@ -247,10 +251,24 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
             if (offer.isReturn()) {
                 divergedCopies.receive(offer, sender, in, out);
                 stored.retireReturned(offer.user(), offer.label());
-            } else receiveReplica(offer, sender, in, out);
+            } else if (offer.isMove()) receiveWhole(offer, sender, in, out);
+            else receiveReplica(offer, sender, in, out);
         } finally {
             stored.unlock(offer.user());
         }
+    }
+
+    private void receiveWhole(Offer offer, NodeName sender, InputStream in, OutputStream out)
+            throws IOException, InterruptedException {
+        files.receiveWhole(offer.user(), verifiedLabel(offer.user(), offer.label(), sender), in, out);
+        stored.refresh(offer.user());
+    }
+
+    /// The sender's change times say nothing about these files, so its next transfer compares all contents.
+    private HomeLabel verifiedLabel(Owner user, HomeLabel home, NodeName sender) throws IOException {
+        Instant now = time.instant();
+        return home.with(registry.owners().requireOwner(user, home))
+                .with(new Transfer(sender, now, now, "").withChangesUntil(Instant.EPOCH));
     }
 
     private void receiveReplica(Offer offer, NodeName sender, InputStream in, OutputStream out)
@@ -348,7 +366,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
                     "home.restoring", "the home directory is being restored from its replica; try again in a minute"));
         try {
             // A transfer from a node that has just failed would hold the lock until it is abandoned.
-            for (IncomingReplica one : transfers.values()) if (one.user().equals(user)) one.cancel(CANCEL_TIMEOUT);
+            cancelTransfers(user);
             if (!stored.tryLock(user))
                 return new Answer.Refused<>(
                         Message.of("home.replica-updating", "the replica is being updated; try again in a minute"));
@@ -360,6 +378,41 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         } finally {
             restoring.remove(user);
         }
+    }
+
+    void cancelTransfers(Owner user) throws InterruptedException {
+        for (IncomingReplica one : transfers.values()) if (one.user().equals(user)) one.cancel(CANCEL_TIMEOUT);
+    }
+
+    /// Makes the replica that a move has just written the user's home.
+    /// @param commit makes this node the home node, or fails
+    HomeLocations.Entry takeOver(Owner user, Lineage expected, LocalHomes.Installation commit)
+            throws IOException, InterruptedException {
+        if (!stored.lockSoon(user))
+            throw new IOException("the replica of the home directory of " + user + " is being changed");
+        try {
+            StoredCopy replica = stored.refresh(user);
+            if (!replica.exists() || !replica.label().lineage().equals(Optional.of(expected)))
+                throw new IOException("the replica of the home directory of " + user + " has changed during the move");
+            return homes.replaceDirectory(user, copies, () -> {
+                commit.run();
+                files.restore(user);
+                stored.refresh(user);
+            });
+        } finally {
+            stored.unlock(user);
+        }
+    }
+
+    /// Makes the directory of a home that has moved away its replica. The caller must hold the replica's lock.
+    void demote(Owner user, NodeName newHome) throws IOException, InterruptedException {
+        StoredCopy former = copies.find(user, StoredCopy.Kind.HOME);
+        if (!former.exists()) return;
+        Optional<String> refusal = stored.prepareToReceive(user, former.label());
+        if (refusal.isPresent()) throw new IOException(refusal.get());
+        files.flush(user);
+        files.demote(user, verifiedLabel(user, former.label(), newHome));
+        stored.refresh(user);
     }
 
     private Answer<Replica> promoteLocked(Owner user) throws IOException, InterruptedException {

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.cluster.store.BucketDigests;
-import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.peer.rpc.RemoteNode;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +34,21 @@ public record RemoteHomes(RemoteNode node) implements HomeService {
     @Override
     public Answer<Move> fetch(Owner user, boolean files) throws IOException, InterruptedException {
         return node.callAndDecode(
-                HomeCalls.FETCH,
-                new HomeMessages.Fetch(user.value(), files),
-                PIECE_TIMEOUT,
-                answer -> answer.present()
-                        .<Answer<Move>>map(Answer.Done::new)
-                        .orElseGet(() -> new Answer.Refused<>(
-                                Message.read(reasonOrDefault(answer.refused()), answer.refusedMessage()))));
+                HomeCalls.FETCH, new HomeMessages.Fetch(user.value(), files), PIECE_TIMEOUT, RemoteHomes::startedMove);
+    }
+
+    @Override
+    public Answer<Move> fetch(Owner user, MoveReason reason, Optional<Duration> timeLimit)
+            throws IOException, InterruptedException {
+        return node.callAndDecode(
+                HomeCalls.BRING, HomeMessages.Bring.of(user, reason, timeLimit), TIMEOUT, RemoteHomes::startedMove);
+    }
+
+    private static Answer<Move> startedMove(HomeMessages.MaybeMove answer) {
+        return answer.present()
+                .<Answer<Move>>map(Answer.Done::new)
+                .orElseGet(() ->
+                        new Answer.Refused<>(Message.read(reasonOrDefault(answer.refused()), answer.refusedMessage())));
     }
 
     @Override
@@ -50,11 +58,23 @@ public record RemoteHomes(RemoteNode node) implements HomeService {
     }
 
     @Override
-    public Answer<String> open(Owner user, NodeName to) throws IOException, InterruptedException {
-        HomeMessages.Opened opened =
-                node.call(HomeCalls.OPEN, new HomeMessages.Open(user.value(), to.value()), TIMEOUT);
+    public Answer<Opened> open(Order order) throws IOException, InterruptedException {
+        HomeMessages.Opened opened = node.call(HomeCalls.OPEN, HomeMessages.Open.of(order), PIECE_TIMEOUT);
         String parcel = opened.parcel();
-        return parcel == null ? new Answer.Refused<>(reasonOrDefault(opened.refused())) : new Answer.Done<>(parcel);
+        return parcel == null
+                ? new Answer.Refused<>(reasonOrDefault(opened.refused()))
+                : new Answer.Done<>(new Opened(parcel, opened.viaReplica(), opened.canCommit()));
+    }
+
+    @Override
+    public Progress progress(String id) throws IOException, InterruptedException {
+        return node.callAndDecode(
+                HomeCalls.PROGRESS, new HomeMessages.Cancel(id), PIECE_TIMEOUT, HomeMessages.Progress::progress);
+    }
+
+    @Override
+    public HomeLocations.Entry commit(String id) throws IOException, InterruptedException {
+        return node.callAndDecode(HomeCalls.COMMIT, new HomeMessages.Cancel(id), PIECE_TIMEOUT, HomeRecord::entry);
     }
 
     @Override

@@ -164,19 +164,21 @@ public final class ReplicaMessages {
             boolean rest,
             @Nullable String label,
             boolean handOver,
-            @Nullable String fingerprint) {
+            @Nullable String fingerprint,
+            boolean move) {
         static Receive of(ReplicaService.Offer offer) {
             return new Receive(
                     offer.user().value(),
                     offer.isReturn(),
                     offer.label().text(),
                     offer.isHandOver(),
-                    offer.fingerprint());
+                    offer.fingerprint(),
+                    offer.isMove());
         }
 
         public ReplicaService.Offer offer() {
             return new ReplicaService.Offer(
-                    Owner.parse(user), labelOf(label), rest, handOver, fingerprint == null ? "" : fingerprint);
+                    Owner.parse(user), labelOf(label), rest, handOver, fingerprint == null ? "" : fingerprint, move);
         }
     }
 

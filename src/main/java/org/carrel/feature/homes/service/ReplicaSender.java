@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.base.BytePipe;
 import org.carrel.base.Threads;
 import org.carrel.domain.home.HomeLabel;
@@ -47,6 +48,12 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
         transfer(home, new Offer(home.user(), home.label(), false, false, fingerprint), to);
     }
 
+    /// Sends every file of a home that is moving.
+    /// @param sentBytes counts the bytes as they are sent
+    void sendWhole(StoredCopy home, ReplicaService to, AtomicLong sentBytes) throws IOException, InterruptedException {
+        transfer(home, new Offer(home.user(), home.label(), false, false, "", true), to, sentBytes);
+    }
+
     /// Sends a set-aside directory to its owner's current home directory. Blocks until all files have arrived.
     void sendBack(StoredCopy held, Owner owner, HomeLabel offered, boolean isHandOver, ReplicaService to)
             throws IOException, InterruptedException {
@@ -54,13 +61,18 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
     }
 
     private void transfer(StoredCopy copy, Offer offer, ReplicaService to) throws IOException, InterruptedException {
+        transfer(copy, offer, to, new AtomicLong());
+    }
+
+    private void transfer(StoredCopy copy, Offer offer, ReplicaService to, AtomicLong sentBytes)
+            throws IOException, InterruptedException {
         String transfer = to.receive(offer, me).orElseThrow(reason -> new IOException(reason.text()));
         BytePipe outgoing = new BytePipe();
         BytePipe incoming = new BytePipe();
         Thread server = Threads.start("replica-serve", () -> serve(copy, offer.user(), incoming, outgoing));
         try (outgoing;
                 incoming) {
-            Threads.start("replica-write", () -> write(to, transfer, outgoing));
+            Threads.start("replica-write", () -> write(to, transfer, outgoing, sentBytes));
             while (true) {
                 ReplicaService.Piece piece = to.read(transfer);
                 if (piece.last()) return;
@@ -82,12 +94,14 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
         }
     }
 
-    private static void write(ReplicaService to, String transfer, BytePipe outgoing) throws InterruptedException {
+    private static void write(ReplicaService to, String transfer, BytePipe outgoing, AtomicLong sentBytes)
+            throws InterruptedException {
         try (outgoing) {
             while (true) {
                 Optional<byte[]> bytes = outgoing.read(ReplicaService.MAX_PIECE_BYTES, Duration.ofMinutes(1));
                 if (bytes.isEmpty()) return;
                 if (bytes.get().length > 0) to.write(transfer, bytes.get());
+                sentBytes.addAndGet(bytes.get().length);
             }
         } catch (IOException over) {
             // The transfer has ended. The reading thread reports the reason.

@@ -131,7 +131,13 @@ public interface ReplicaService {
     ///     in the user's home directory
     /// @param isHandOver whether the returned files are those of a removed user
     /// @param fingerprint the home's fingerprint from before this offer, or an empty string
-    record Offer(Owner user, HomeLabel label, boolean isReturn, boolean isHandOver, String fingerprint) {
+    /// @param isMove whether the replica is about to become the home, so that it needs every file
+    record Offer(
+            Owner user, HomeLabel label, boolean isReturn, boolean isHandOver, String fingerprint, boolean isMove) {
+        public Offer(Owner user, HomeLabel label, boolean isReturn, boolean isHandOver, String fingerprint) {
+            this(user, label, isReturn, isHandOver, fingerprint, false);
+        }
+
         public Offer(Owner user, HomeLabel label, boolean isReturn) {
             this(user, label, isReturn, false, "");
         }

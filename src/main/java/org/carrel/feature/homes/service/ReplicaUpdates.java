@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
@@ -317,6 +318,29 @@ final class ReplicaUpdates implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             justSent.add(user);
+        }
+    }
+
+    /// Gives a closed home a new generation, so that no earlier transfer can replace the copy that a move makes.
+    StoredCopy advanceForMove(StoredCopy home, Entry location) throws IOException {
+        changed.add(home.user());
+        return writeNextGeneration(home, writer(location))
+                .orElseThrow(
+                        () -> new IOException("the label of the home directory of " + home.user() + " has changed"));
+    }
+
+    void sendWhole(StoredCopy home, NodeName to, AtomicLong sentBytes) throws IOException, InterruptedException {
+        sender.sendWhole(home, nodes.at(to).api(ReplicaService.class), sentBytes);
+        sender.files().flush(home.user());
+        home.label().lineage().ifPresent(sent -> unflushed.recordFlush(home.user(), sent, this::mayChange));
+    }
+
+    /// Lets `recordWriter` protect a home that has just arrived, because a session starts before the next round.
+    void recordArrival(Owner user) {
+        try {
+            copies.find(user, Kind.HOME).label().lineage().ifPresent(it -> lineages.put(user, it));
+        } catch (IOException failed) {
+            log.warn("could not read the label of a home directory user={} cause={}", user, failed.toString());
         }
     }
 

@@ -184,6 +184,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
         boolean shouldDeferNewReplicas = shouldDeferNewReplicas(view, now);
         for (Map.Entry<Owner, Entry> each : here.entrySet()) {
             Owner user = each.getKey();
+            // During a move, the disk does not match the location that was read before it.
+            if (homes.isChanging(user) || !homes.registry().entry(user).equals(Optional.of(each.getValue()))) continue;
             StoredCopy found =
                     onDisk.getOrDefault(user, new StoredCopy(user, Kind.HOME, Content.MISSING, HomeLabel.NONE));
             StoredCopy home = updates.resolveDoubt(found, each.getValue(), now);
@@ -250,15 +252,15 @@ public final class Replicator implements AlertSource, AutoCloseable {
 
     /// A home that has moved to the node of its only replica would be on one disk until its next transfer. This method
     /// therefore copies the former home to a replica on this node, on behalf of the destination.
-    void protectMovedHome(StoredCopy former, NodeName destination) throws InterruptedException {
+    /// @param before the label before the move
+    void protectMovedHome(StoredCopy former, HomeLabel before, NodeName destination) throws InterruptedException {
         Owner user = former.user();
         OtherNode newHome = views.current().others().get(destination);
         var responses = nodes.listedIn(views.current(), INVENTORY_TIMEOUT, ClusterReplicas.about(user));
         boolean isProtected = responses.answers().entrySet().stream()
                 .filter(each -> !each.getKey().equals(destination))
                 .flatMap(each -> each.getValue().replicas().stream())
-                .anyMatch(replica ->
-                        replica.label().lineage().equals(former.label().lineage()));
+                .anyMatch(replica -> replica.label().lineage().equals(before.lineage()));
         try {
             if (newHome != null && !isProtected) new ReplicaSender(files, newHome.id()).send(former, localReplicas);
         } catch (IOException failed) {
@@ -269,6 +271,22 @@ public final class Replicator implements AlertSource, AutoCloseable {
     /// Returns the age of the last complete replica, for the home on this node whose replica is oldest.
     public long oldestReplicaSeconds() {
         return updates.oldestReplicaSeconds();
+    }
+
+    void recordArrival(Owner user) {
+        updates.recordArrival(user);
+    }
+
+    LocalReplicaService replicas() {
+        return localReplicas;
+    }
+
+    ReplicaUpdates updates() {
+        return updates;
+    }
+
+    ReplicaFiles files() {
+        return files;
     }
 
     TransferQueue queue() {

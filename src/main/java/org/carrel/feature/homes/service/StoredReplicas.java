@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.carrel.domain.home.HomeLabel;
@@ -35,6 +36,8 @@ final class StoredReplicas {
     /// still in use gets an update at least daily.
     private static final Duration OBSOLETE_AGE = Duration.ofDays(3);
 
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
+
     private final HomeRegistry registry;
     private final StoredCopies copies;
     private final ReplicaFiles files;
@@ -42,6 +45,8 @@ final class StoredReplicas {
     private final InstantSource time;
     /// The users whose replica directory is being changed.
     private final Set<Owner> busy = ConcurrentHashMap.newKeySet();
+
+    private final Object unlocked = new Object();
     /// Serializes disk scans, so that an older scan cannot overwrite the result of a newer scan.
     private final ReentrantLock scanLock = new ReentrantLock();
 
@@ -117,8 +122,24 @@ final class StoredReplicas {
         return busy.add(user);
     }
 
+    /// Works like `tryLock`, but waits for a short task, because a user is waiting for a move.
+    boolean lockSoon(Owner user) throws InterruptedException {
+        long deadline = System.nanoTime() + LOCK_TIMEOUT.toNanos();
+        synchronized (unlocked) {
+            while (!tryLock(user)) {
+                long left = deadline - System.nanoTime();
+                if (left <= 0) return false;
+                TimeUnit.NANOSECONDS.timedWait(unlocked, left);
+            }
+        }
+        return true;
+    }
+
     void unlock(Owner user) {
         busy.remove(user);
+        synchronized (unlocked) {
+            unlocked.notifyAll();
+        }
     }
 
     /// Returns whether the replica on the disk is a complete copy of the home in this state, and is not due for

@@ -11,7 +11,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.user.Owner;
 
-/// Runs this node's outgoing transfers of home directories in order, at most one for each user.
+/// Runs transfers of home directories in order, at most one for each user.
 ///
 /// The limit of `MAX_SHORT` concurrent transfers leaves most disk and network capacity to sessions. After `shortTime`,
 /// a transfer counts toward `MAX_LONG` instead, so that large directories do not delay small ones.
@@ -22,13 +22,19 @@ final class TransferQueue implements AutoCloseable {
     private static final int MAX_LONG = 4;
 
     private final Duration shortTime;
-    private final Semaphore shortPermits = new Semaphore(MAX_SHORT, true);
-    private final Semaphore longPermits = new Semaphore(MAX_LONG, true);
+    private final Semaphore shortPermits;
+    private final Semaphore longPermits;
     private final Set<Owner> underWay = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("replica-send").factory());
 
     TransferQueue(Duration shortTime) {
+        this(MAX_SHORT, MAX_LONG, shortTime);
+    }
+
+    TransferQueue(int maxShort, int maxLong, Duration shortTime) {
+        this.shortPermits = new Semaphore(maxShort, true);
+        this.longPermits = new Semaphore(maxLong, true);
         this.shortTime = shortTime;
     }
 
@@ -39,6 +45,10 @@ final class TransferQueue implements AutoCloseable {
 
     boolean isUnderWay(Owner user) {
         return underWay.contains(user);
+    }
+
+    int size() {
+        return underWay.size();
     }
 
     boolean isIdle() {

@@ -22,7 +22,9 @@ class HomeGuardTest {
             try (Closeable _ = n1.homes.use(ADA, true)) {
                 n1.launcher.awaitHome(ADA);
                 Files.writeString(n1.home().resolve("a"), "1");
-                assertThat(n1.homeService.open(ADA, cluster.node(2).name).toString())
+                assertThat(n1.homeService
+                                .open(HomeService.Order.ofArchive(ADA, cluster.node(2).name))
+                                .toString())
                         .contains("being written");
             }
             cluster.replicate(n1);
@@ -33,7 +35,7 @@ class HomeGuardTest {
             assertThat(cluster.replicaNode().replicaDirectory().resolve("files/b"))
                     .hasContent("2");
             assertThatThrownBy(() -> cluster.node(2).homes.use(ADA, true)).hasMessageContaining("is on n1");
-            n1.homeService.open(ADA, cluster.node(2).name);
+            n1.homeService.open(HomeService.Order.ofArchive(ADA, cluster.node(2).name));
             assertThatThrownBy(() -> n1.homes.use(ADA, true)).hasMessageContaining("being moved");
         }
     }

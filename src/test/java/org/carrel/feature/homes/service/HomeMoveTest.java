@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.feature.homes.service.HomeService.Move;
 import org.carrel.launch.process.ProcessLauncher;
@@ -329,8 +331,24 @@ class HomeMoveTest {
         }
 
         @Override
-        public Answer<String> open(Owner user, NodeName to) throws IOException, InterruptedException {
-            return delegate.open(user, to);
+        public Answer<Move> fetch(Owner user, MoveReason reason, Optional<Duration> timeLimit)
+                throws IOException, InterruptedException {
+            return delegate.fetch(user, reason, timeLimit);
+        }
+
+        @Override
+        public Answer<Opened> open(Order order) throws IOException, InterruptedException {
+            return delegate.open(order);
+        }
+
+        @Override
+        public Progress progress(String id) throws IOException, InterruptedException {
+            return delegate.progress(id);
+        }
+
+        @Override
+        public HomeLocations.Entry commit(String id) throws IOException, InterruptedException {
+            return delegate.commit(id);
         }
 
         @Override

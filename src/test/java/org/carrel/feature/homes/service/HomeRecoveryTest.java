@@ -362,7 +362,8 @@ class HomeRecoveryTest {
         Machine holder = replicated("thesis", "monday");
         n1.writeInSession("thesis", "tuesday");
         HomeLabel before = holder.replica().orElseThrow().label();
-        assertThat(n1.homeService.open(ADA, lab.other(n1, holder).name)).isInstanceOf(Answer.Done.class);
+        assertThat(n1.homeService.open(HomeService.Order.ofArchive(ADA, lab.other(n1, holder).name)))
+                .isInstanceOf(Answer.Done.class);
         lab.replicate(n1);
         assertThat(holder.replica().orElseThrow().label())
                 .as("a newer replica would undo the move")

@@ -10,8 +10,8 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.HomeMover;
 import org.carrel.launch.storage.StoredCopies;
 
-/// Decides when a move that no administrator watches may start, and when it is repeated.
-public record AutomaticMoves(LocalHomes homes, HomeService service, StoredCopies copies, InstantSource time)
+/// Decides when the move of a group folder to its node may start, and when it is repeated.
+public record FolderMoves(LocalHomes homes, HomeService service, StoredCopies copies, InstantSource time)
         implements HomeMover {
     private static final String COPYING = "the files are being copied";
     private static final Duration RETRY_AFTER_REFUSAL = Duration.ofSeconds(15);
