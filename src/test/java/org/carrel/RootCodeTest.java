@@ -93,7 +93,7 @@ class RootCodeTest {
             AsideDirectories FileWorkerProcess FolderFiles LaunchTrial LocalCgroupWriter PamSession PasswdOverlay PerlScript
             RSessions ReplicaDirectory RsyncReplicas Spawn StaleDirectoryCleaner StarterCommand StorageTrial
             SystemAccounts TerminalCommands TmpfsMounts UidCleanup UserFileDeleter
-            HomeFingerprint
+            HomeFingerprint HomeInspection
             """.split("\\s"));
     }
 

@@ -1,7 +1,6 @@
 package org.carrel.feature.homes;
 
 import static org.carrel.base.yaml.ValueType.flag;
-/// Reads the setting `homes.automatic-moves`.
 
 import java.nio.file.Path;
 import org.carrel.base.yaml.SectionReader;
@@ -11,6 +10,7 @@ import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.Defaults;
 
+/// Reads the setting `homes.automatic-moves`.
 public final class MoveSettings {
     private static final Setting<Boolean> AUTOMATIC_MOVES = Setting.of("automatic-moves", flag())
             .byDefault(false)

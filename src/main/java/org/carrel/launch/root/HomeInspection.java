@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.carrel.base.child.ChildProgram;
-/// Measures a home before it moves, and looks for anything that a copy would leave behind.
 import org.carrel.domain.home.HomeContents;
 
+/// Measures a home before it moves, and looks for anything that a copy would leave behind.
 final class HomeInspection {
     /// This is shorter than `Starter.IDLE_TIMEOUT`, after which the client stops waiting.
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

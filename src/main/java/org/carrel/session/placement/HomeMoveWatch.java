@@ -9,11 +9,11 @@ import org.carrel.domain.placement.PlacementEvent;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.placement.PlacementState;
-/// Asks whether the home of one placement moves, and turns the answers into the placement's events. Only the
-/// placement's thread uses this class.
 import org.carrel.domain.text.Message;
 import org.carrel.session.Homes;
 
+/// Asks whether the home of one placement moves, and turns the answers into the placement's events. Only the
+/// placement's thread uses this class.
 final class HomeMoveWatch {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(400);
     private static final Duration WAITING_INTERVAL = Duration.ofSeconds(1);

@@ -1,10 +1,10 @@
 package org.carrel.feature.homes.api;
 
 import java.util.Optional;
-/// Reports whether homes follow their users to nodes with room (ADR 160).
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 
+/// Reports whether homes follow their users to nodes with room (ADR 160).
 public interface HomeMobility {
     /// Returns why no home moves automatically, or empty if homes do. This method does not block.
     Optional<Message> reasonNotToMove();

@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-/// Decides whether a home moves before a session starts, and to which node (ADR 160). The source node still refuses
-/// a move that is unsafe or would take too long.
-/// @param sites the nodes that could run the session. The home's node is among them unless the request has a
-///     `homeProblem`
-/// @param longBusy whether the home's node has been overloaded for longer than a class takes to arrive
 import java.util.function.Predicate;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.user.UserId;
 
+/// Decides whether a home moves before a session starts, and to which node (ADR 160). The source node still refuses
+/// a move that is unsafe or would take too long.
+/// @param sites the nodes that could run the session. The home's node is among them unless the request has a
+///     `homeProblem`
+/// @param longBusy whether the home's node has been overloaded for longer than a class takes to arrive
 public record MoveDecision(
         MoveRequest request, NodeName home, List<Site> sites, Optional<LastMove> lastMove, boolean longBusy) {
     public static final Duration MANUAL_STAY = Duration.ofDays(7);

@@ -4,9 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-/// Remembers the starts, moves and failures that the nodes' reports do not show, and feeds them into each
-/// `MoveDecision`. Without it, a whole class would move to the node that looked emptiest. The class has no clock and
-/// is not thread-safe.
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +17,9 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 
+/// Remembers the starts, moves and failures that the nodes' reports do not show, and feeds them into each
+/// `MoveDecision`. Without it, a whole class would move to the node that looked emptiest. The class has no clock and
+/// is not thread-safe.
 public final class MoveLedger {
     /// How long a start counts on its node, unless the node reports the session earlier.
     static final Duration PROMISE_TIME = Duration.ofSeconds(20);

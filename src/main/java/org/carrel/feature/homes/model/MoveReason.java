@@ -1,8 +1,8 @@
 package org.carrel.feature.homes.model;
 
 import java.util.Locale;
-/// Why a home moves to another node.
 
+/// Why a home moves to another node.
 public enum MoveReason {
     /// An administrator has named the destination.
     MANUAL,

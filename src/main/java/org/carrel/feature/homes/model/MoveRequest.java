@@ -7,12 +7,6 @@ import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.Eligibility;
-/// A waiting start, as far as it matters for the decision to move its home.
-/// @param owner whose directory the session uses
-/// @param charges what the session costs on each node that could run it, if the home were there
-/// @param homeProblem why the home's node is not among those nodes, if a move is the remedy
-/// @param expectedWait how long the start would probably wait for room on the home's node
-/// @param balances false if the cluster packs its sessions onto few nodes
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.KnownNode;
 import org.carrel.domain.placement.KnownNodes;
@@ -21,6 +15,12 @@ import org.carrel.domain.placement.PlacementStrategy;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 
+/// A waiting start, as far as it matters for the decision to move its home.
+/// @param owner whose directory the session uses
+/// @param charges what the session costs on each node that could run it, if the home were there
+/// @param homeProblem why the home's node is not among those nodes, if a move is the remedy
+/// @param expectedWait how long the start would probably wait for room on the home's node
+/// @param balances false if the cluster packs its sessions onto few nodes
 public record MoveRequest(
         Owner owner,
         SessionKey key,

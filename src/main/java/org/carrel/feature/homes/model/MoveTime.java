@@ -1,9 +1,9 @@
 package org.carrel.feature.homes.model;
 
 import java.time.Duration;
-/// Estimates how long a move takes. The rates are cautious figures for an SSD and a gigabit network.
 import org.carrel.domain.home.HomeContents;
 
+/// Estimates how long a move takes. The rates are cautious figures for an SSD and a gigabit network.
 public final class MoveTime {
     private static final Duration OVERHEAD = Duration.ofSeconds(1);
     private static final long COMPARED_BYTES_PER_SECOND = 250L << 20;

@@ -7,8 +7,8 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
-/// Finds the sessions that keep a home from moving.
 
+/// Finds the sessions that keep a home from moving.
 final class HomeSessions {
     private static final int MAX_LISTED = 5;
 

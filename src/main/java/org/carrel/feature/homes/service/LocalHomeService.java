@@ -1,7 +1,6 @@
 package org.carrel.feature.homes.service;
 
 import java.io.IOException;
-/// Moves homes to and from this node. `IncomingMoves` and `OutgoingMoves` do the work.
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -15,6 +14,7 @@ import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.launch.storage.StoredCopies;
 
+/// Moves homes to and from this node. `IncomingMoves` and `OutgoingMoves` do the work.
 public final class LocalHomeService implements HomeService, AutoCloseable {
     private final HomeRegistry registry;
     private final MoveParts parts;

@@ -152,7 +152,7 @@ public final class LocalMovePlanner implements MovePlanner {
     }
 
     private static Message notResponding(NodeName node) {
-        return Message.of("server.reason", "{node} {why}", node, Message.of("server.unreachable", "is not responding"));
+        return Message.of("home.destination-unreachable", "{node} is not responding", node);
     }
 
     private Set<NodeName> replicaNodes(Owner owner) throws InterruptedException {

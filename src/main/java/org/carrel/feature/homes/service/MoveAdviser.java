@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-/// Answers a placement's question whether its home moves, by asking the leading gateway.
-/// @param isEnabled whether the settings allow automatic moves
-/// @param hasReplicas whether the settings allow replicas
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.Views;
@@ -25,6 +22,9 @@ import org.carrel.session.placement.Placements;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Answers a placement's question whether its home moves, by asking the leading gateway.
+/// @param isEnabled whether the settings allow automatic moves
+/// @param hasReplicas whether the settings allow replicas
 public record MoveAdviser(
         LocalHomes homes,
         MovePlanner local,

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-/// Records the latest move of each home in the replicated store, so that no node undoes it too soon.
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -18,6 +17,7 @@ import org.carrel.feature.homes.model.MoveDecision;
 import org.carrel.feature.homes.model.MoveReason;
 import org.jspecify.annotations.Nullable;
 
+/// Records the latest move of each home in the replicated store, so that no node undoes it too soon.
 public final class MoveHistory {
     /// @param from absent if the user had no home
     /// @param reason see `MoveReason.word`

@@ -4,7 +4,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-/// What both ends of a move need. The fields that are not final are set once, while the node starts.
 import java.util.function.LongSupplier;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
@@ -16,6 +15,7 @@ import org.carrel.launch.GroupFolder;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.launch.storage.StoredCopies;
 
+/// What both ends of a move need. The fields that are not final are set once, while the node starts.
 final class MoveParts {
     final LocalHomes homes;
     final HomeRegistry registry;

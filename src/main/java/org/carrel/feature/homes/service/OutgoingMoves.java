@@ -29,6 +29,8 @@ final class OutgoingMoves implements AutoCloseable {
     /// How long a move waits for the former home to be set aside. It is shorter than the timeout of that call.
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
+    private static final Duration SHORT_USE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final String UNKNOWN_MOVE = "the source node has abandoned the move; start the move again";
 
     private final MoveParts parts;
@@ -57,6 +59,7 @@ final class OutgoingMoves implements AutoCloseable {
         Departure departure = new Departure(parts, order);
         boolean isStarted = false;
         try {
+            if (order.reason() != MoveReason.MANUAL) awaitShortUses(user);
             refusal = reasonInUse(order);
             if (refusal.isEmpty()) refusal = departure.start();
             if (refusal.isPresent()) return new Answer.Refused<>(refusal.get());
@@ -94,6 +97,13 @@ final class OutgoingMoves implements AutoCloseable {
             return Optional.of("the home directory of " + user + " is missing on " + homes.me()
                     + "; wait until it has been recovered from its replica, or use --without-files");
         return homes.gate().problem(user);
+    }
+
+    /// A listing or a measurement must not cost a start its move. The home is closed, so no new use starts.
+    private void awaitShortUses(Owner user) throws InterruptedException {
+        long deadline = System.nanoTime() + SHORT_USE_TIMEOUT.toNanos();
+        while ((homes.isBeingRead(user) || homes.isBeingWritten(user)) && System.nanoTime() < deadline)
+            Thread.sleep(POLL_INTERVAL);
     }
 
     private Optional<String> reasonInUse(Order order) {
