@@ -47,6 +47,14 @@ public record FileRouter(
     private static final Logger log = LoggerFactory.getLogger(FileRouter.class);
     private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(3);
 
+    /// How long an operation waits for a home that is moving.
+    private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(20);
+
+    /// The wait is shorter if the caller can try again later, or is content with the replica.
+    private static final Duration SHORT_MOVE_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration MOVE_POLL_INTERVAL = Duration.ofMillis(250);
+
     FileRouter withPurpose(NodeFiles.Purpose other) {
         return new FileRouter(accounts, homes, replicas, views, nodes, sharedHomesNode, other, folders, folder);
     }
@@ -128,29 +136,56 @@ public record FileRouter(
                                         account.value(), Access.SNAPSHOT, at.toEpochMilli(), false, purpose.name()))
                         .orElseThrow(() -> unreachable(node));
             case FileSource.Current(var fallback) ->
-                fallback == FileSource.Fallback.NEVER ? open(account, Access.READ) : openHomeOrReplica(account);
+                fallback == FileSource.Fallback.NEVER
+                        ? open(account, Access.READ)
+                        : openHomeOrReplica(
+                                account, fallback == FileSource.Fallback.IF_BUSY ? MOVE_TIMEOUT : SHORT_MOVE_TIMEOUT);
         };
     }
 
     WorkerConnection open(AccountId account, Access access) throws IOException, InterruptedException {
-        NodeName node = homeNode(account);
-        return start(node, request(account, access)).orElseThrow(() -> unreachable(node));
+        return startInHome(account, request(account, access), MOVE_TIMEOUT).orElseThrow();
     }
 
     WorkerConnection openArchive(AccountId account) throws IOException, InterruptedException {
+        NodeFiles.Start request = new NodeFiles.Start(account.value(), Access.READ, 0, true, purpose.name());
+        return startInHome(account, request, MOVE_TIMEOUT).orElseThrow();
+    }
+
+    /// @param worker empty if the node does not respond
+    private record Attempt(NodeName node, Optional<WorkerConnection> worker) {
+        WorkerConnection orElseThrow() throws FileFailure {
+            return worker.orElseThrow(() -> unreachable(node));
+        }
+    }
+
+    /// Every operation in a home starts here, and follows the home if it moves. After the timeout, the result is an
+    /// operation that fails as unavailable.
+    private Attempt startInHome(AccountId account, NodeFiles.Start request, Duration timeout)
+            throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         NodeName node = homeNode(account);
-        return start(node, new NodeFiles.Start(account.value(), Access.READ, 0, true, purpose.name()))
-                .orElseThrow(() -> unreachable(node));
+        for (boolean isFirst = true; ; isFirst = false) {
+            Optional<WorkerConnection> worker = start(node, request);
+            Optional<NodeName> next = worker.flatMap(WorkerConnection::retryOn);
+            if (next.isEmpty() || System.nanoTime() - deadline > 0) return new Attempt(node, worker);
+            worker.orElseThrow().close();
+            // Two nodes can name each other until both know the new location.
+            if (!isFirst) Thread.sleep(MOVE_POLL_INTERVAL);
+            node = next.get();
+        }
     }
 
     WorkerConnection openVersions(AccountId account, NodeFiles node) throws IOException, InterruptedException {
         return connect(node, request(account, Access.VERSIONS));
     }
 
-    private WorkerConnection openHomeOrReplica(AccountId account) throws IOException, InterruptedException {
-        NodeName node = homeNode(account);
-        Optional<WorkerConnection> home = start(node, request(account, Access.READ));
-        return home.isPresent() ? home.get() : startReplica(account).orElseThrow(() -> unreachable(node));
+    private WorkerConnection openHomeOrReplica(AccountId account, Duration moveTimeout)
+            throws IOException, InterruptedException {
+        Attempt home = startInHome(account, request(account, Access.READ), moveTimeout);
+        return home.worker().isPresent()
+                ? home.orElseThrow()
+                : startReplica(account).orElseThrow(() -> unreachable(home.node()));
     }
 
     private Optional<WorkerConnection> startReplica(AccountId account) throws IOException, InterruptedException {
@@ -193,7 +228,8 @@ public record FileRouter(
                 id,
                 request.access() == Access.REPLICA
                         ? Optional.of(Instant.ofEpochMilli(request.versionMillis()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                Optional.ofNullable(started.retryOn()).map(NodeName::new));
     }
 
     private static FileFailure unreachable(NodeName node) {

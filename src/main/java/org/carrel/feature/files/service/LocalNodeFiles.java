@@ -92,7 +92,7 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
         Owner user = FileRouter.ownerOf(parts.accounts(), new AccountId(request.account()))
                 .orElse(null);
         if (user == null)
-            return new NodeFiles.Started(null, "the node does not know this account yet; try again in a moment");
+            return NodeFiles.Started.refused("the node does not know this account yet; try again in a moment");
         FileWorkers.Job job = new FileWorkers.Job(
                 user,
                 parts.accounts().ofHome(user).orElseThrow(),
@@ -101,28 +101,54 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
                 folder);
         KeyedPermits<Owner> permits = limits.of(request);
         if (!permits.tryAcquire(user, parts.queueTimeout()))
-            return new NodeFiles.Started(null, "too many file operations are running; try again in a moment");
+            return NodeFiles.Started.refused("too many file operations are running; try again in a moment");
+        RunningOperation.Task task;
+        String retryOn = null;
+        try {
+            task = holdingHome(job, request.isArchive());
+        } catch (IOException refused) {
+            if (refused instanceof HomeGuard.Moving moving)
+                retryOn = moving.node().value();
+            task = (_, _) -> {
+                throw refused;
+            };
+        } catch (InterruptedException | RuntimeException failed) {
+            permits.release(user);
+            throw failed;
+        }
         String id = UUID.randomUUID().toString();
         DiskWrites.Write disk = job.access().changesHome()
                 ? parts.disk().startWrite(user, request.isFor(NodeFiles.Purpose.DEADLINE))
                 : DiskWrites.Write.UNWATCHED;
         RunningOperation operation = new RunningOperation(disk);
         running.put(id, operation);
-        operation.start(user, (from, to) -> request.isArchive() ? pack(job, to) : runWorker(job, from, to), () -> {
+        operation.start(user, task, () -> {
             running.remove(id);
             permits.release(user);
             if (folder.isPresent() && job.access().changesHome())
                 parts.quotas().changed(storageOf(folder.get()), operation.receivedBytes());
         });
-        return new NodeFiles.Started(id, null);
+        return new NodeFiles.Started(id, null, retryOn);
+    }
+
+    /// Holds the home before the caller sends any content, so that the caller can still turn to another node.
+    /// @return a task that must be run, because its end releases the home
+    private RunningOperation.Task holdingHome(FileWorkers.Job job, boolean isArchive)
+            throws IOException, InterruptedException {
+        boolean usesHome = isArchive || (job.folder().isEmpty() && job.access().usesHome());
+        if (!usesHome) return (from, to) -> runWorker(job, from, to);
+        Closeable hold = parts.guard().use(job.user(), job.access().changesHome());
+        return (from, to) -> {
+            try (Closeable _ = hold) {
+                return isArchive ? pack(job, to) : runWorker(job, from, to);
+            }
+        };
     }
 
     private List<String> pack(FileWorkers.Job job, OutputStream to) throws IOException, InterruptedException {
-        try (Closeable _ = parts.guard().use(job.user(), false)) {
-            // Starting a worker checks that the directory does not belong to an earlier account with the same name.
-            parts.workers().runWorker(job, InputStream.nullInputStream(), OutputStream.nullOutputStream());
-            return parts.homes().packInUse(job.user(), to);
-        }
+        // Starting a worker checks that the directory does not belong to an earlier account with the same name.
+        parts.workers().runWorker(job, InputStream.nullInputStream(), OutputStream.nullOutputStream());
+        return parts.homes().packInUse(job.user(), to);
     }
 
     private List<String> runWorker(FileWorkers.Job job, InputStream from, OutputStream to)
@@ -131,7 +157,6 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
         try (Closer uses = new Closer()) {
             if (job.folder().isPresent())
                 parts.folders().open(job.account(), job.folder().get(), uses);
-            else if (access.usesHome()) uses.add(parts.guard().use(job.user(), access.changesHome()));
             if (!parts.workers().runWorker(job, from, to)) {
                 if (access.changesHome())
                     throw new IOException("the home directory does not exist yet; start a session to create it");

@@ -37,7 +37,16 @@ public interface NodeFiles {
     }
 
     /// Either the ID of the new operation, or the reason why it cannot start now.
-    record Started(@Nullable String id, @Nullable String refusal) {}
+    /// @param retryOn the node to ask again, if the home is moving or has moved. The operation then exists, but only
+    ///     reports that failure, as Carrel 0.17.0 expects
+    record Started(
+            @Nullable String id,
+            @Nullable String refusal,
+            @Nullable String retryOn) {
+        static Started refused(String reason) {
+            return new Started(null, reason, null);
+        }
+    }
 
     /// @param bytes empty if there was no output for a few seconds
     /// @param failure a message, if the output has ended because of an error on the node

@@ -13,6 +13,7 @@ import org.carrel.base.Threads;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.DiskWrites;
 import org.carrel.feature.files.api.FileFailure.Reason;
+import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.launch.storage.FileWorkers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +66,7 @@ final class RunningOperation {
         try {
             end = new NodeFiles.Output(new byte[0], true, null, task.run(input.input(), output.output()));
         } catch (IOException failed) {
-            if (canceled.getCount() > 0)
+            if (canceled.getCount() > 0 && !(failed instanceof HomeGuard.Moving))
                 log.warn("could not access a user's files user={} cause={}", user, failed.toString());
             end = failure(String.valueOf(failed.getMessage()));
         } finally {

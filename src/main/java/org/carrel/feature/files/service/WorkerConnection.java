@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.BulkInputStream;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.text.Message;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileFailure;
@@ -32,6 +33,7 @@ final class WorkerConnection extends BulkInputStream {
     private final NodeFiles node;
     private final String id;
     private final Optional<Instant> replicaTime;
+    private final Optional<NodeName> retryOn;
     private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
     private ByteBuffer received = ByteBuffer.allocate(0);
     private List<String> unreadable = List.of();
@@ -39,10 +41,16 @@ final class WorkerConnection extends BulkInputStream {
     private long sentDataBytes;
     private boolean isClosed;
 
-    WorkerConnection(NodeFiles node, String id, Optional<Instant> replicaTime) {
+    WorkerConnection(NodeFiles node, String id, Optional<Instant> replicaTime, Optional<NodeName> retryOn) {
         this.node = node;
         this.id = id;
         this.replicaTime = replicaTime;
+        this.retryOn = retryOn;
+    }
+
+    /// Returns the node to ask instead, if this operation will fail because the home is moving or has moved.
+    Optional<NodeName> retryOn() {
+        return retryOn;
     }
 
     Optional<Instant> replicaTime() {

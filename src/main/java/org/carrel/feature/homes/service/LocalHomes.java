@@ -140,12 +140,16 @@ public final class LocalHomes implements Homes, HomeGuard {
 
     @Override
     public Closeable use(Owner user, boolean isChange) throws IOException, InterruptedException {
-        if (!gate.awaitChecked(user)) throw new IOException("the home directory of " + user + " is being checked");
+        boolean isChecked = gate.awaitChecked(user);
         startLock.readLock().lockInterruptibly();
         try {
-            if (isChanging(user)) throw new IOException("the home directory of " + user + " is being moved");
-            Optional<Message> problem = homeProblem(user);
-            if (problem.isPresent()) throw new IOException(problem.get().text());
+            String home = "the home directory of " + user;
+            if (isChanging(user)) throw new Moving(registry.of(user).orElse(me()), home + " is being moved");
+            if (!isChecked) throw new IOException(home + " is being checked");
+            NodeName node = registry.of(user).orElse(me());
+            if (!node.equals(me())) throw new Moving(node, home + " is on " + node);
+            Optional<String> problem = gate.problem(user);
+            if (problem.isPresent()) throw new IOException(problem.get());
             if (!isChange) {
                 readers.add(user);
                 return () -> readers.remove(user);

@@ -50,6 +50,9 @@ public final class FilesFixture implements AutoCloseable {
     volatile FileWorkers workers;
     volatile boolean isBusy;
 
+    /// A test can let the home move.
+    volatile HomeGuard guard = HomeGuard.SHARED;
+
     /// A test can limit what the node writes.
     volatile DiskWrites disk = DiskWrites.NONE;
 
@@ -69,7 +72,7 @@ public final class FilesFixture implements AutoCloseable {
         local = new LocalNodeFiles(new LocalNodeFiles.Parts(
                 (job, from, to) -> workers.runWorker(job, from, to),
                 launcher.homes(),
-                HomeGuard.SHARED,
+                (user, isChange) -> guard.use(user, isChange),
                 () -> locations,
                 users,
                 GroupFolders.NONE,
@@ -108,7 +111,7 @@ public final class FilesFixture implements AutoCloseable {
                 new Class<?>[] {NodeFiles.class},
                 (_, method, arguments) -> arguments[0] instanceof NodeFiles.Start start
                                 && start.access().usesHome()
-                        ? new NodeFiles.Started(null, "too many file operations")
+                        ? NodeFiles.Started.refused("too many file operations")
                         : method.invoke(local, arguments));
     }
 

@@ -7,6 +7,7 @@ import static org.carrel.feature.homes.service.HomeClusterFixture.ADA;
 import java.io.Closeable;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.carrel.feature.homes.api.HomeGuard;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,9 +35,14 @@ class HomeGuardTest {
             cluster.replicate(n1);
             assertThat(cluster.replicaNode().replicaDirectory().resolve("files/b"))
                     .hasContent("2");
-            assertThatThrownBy(() -> cluster.node(2).homes.use(ADA, true)).hasMessageContaining("is on n1");
+            assertThatThrownBy(() -> cluster.node(2).homes.use(ADA, true))
+                    .hasMessageContaining("is on n1")
+                    .isInstanceOfSatisfying(
+                            HomeGuard.Moving.class, it -> assertThat(it.node()).isEqualTo(n1.name));
             n1.homeService.open(HomeService.Order.ofArchive(ADA, cluster.node(2).name));
-            assertThatThrownBy(() -> n1.homes.use(ADA, true)).hasMessageContaining("being moved");
+            assertThatThrownBy(() -> n1.homes.use(ADA, true))
+                    .hasMessageContaining("being moved")
+                    .isInstanceOf(HomeGuard.Moving.class);
         }
     }
 }
