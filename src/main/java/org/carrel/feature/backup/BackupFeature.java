@@ -28,6 +28,7 @@ import org.carrel.feature.backup.service.NodeBackupSource;
 import org.carrel.feature.backup.service.ReserveKeepingWriter;
 import org.carrel.feature.backup.web.BackupResources;
 import org.carrel.feature.homes.api.AttachedHomes;
+import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.peer.rpc.NodeProtocol;
@@ -75,6 +76,7 @@ public final class BackupFeature implements Feature {
                 node.configuration.path(),
                 node.apps.configured,
                 node.apps.processLauncher.homes(),
+                node.extensions.require(HomeGuard.class),
                 node.apps.processLauncher.copies(),
                 node.extensions.require(LedgerSnapshots.class),
                 node.extensions.all(AttachedHomes.class));

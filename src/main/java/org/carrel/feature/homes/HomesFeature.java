@@ -350,6 +350,15 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     }
 
     @Override
+    public void mergeLocations(Settings settings, HomeLocations locations) throws IOException {
+        Map<String, HomeRecord> records = new HashMap<>();
+        locations.entries().forEach((user, entry) -> records.put(user.value(), HomeRecord.of(entry)));
+        try (ReplicatedStore store = ReplicatedStore.open(StateDirectory.STORE.in(settings), InstantSource.system())) {
+            store.map(HomeRecord.TYPE).merge(records);
+        }
+    }
+
+    @Override
     public HomeLocations storedLocations(Settings settings) throws IOException {
         Map<String, HomeRecord> records = new HashMap<>();
         try (ReplicatedStore store = ReplicatedStore.open(StateDirectory.STORE.in(settings), InstantSource.system())) {

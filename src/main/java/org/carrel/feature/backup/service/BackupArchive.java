@@ -19,6 +19,11 @@ import org.carrel.base.BulkInputStream;
 import org.carrel.base.Digests;
 import org.carrel.base.json.Json;
 import org.carrel.base.json.RequiredFields;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.jspecify.annotations.Nullable;
 
 /// The layout of a backup, and the code that reads it. A backup is a gzipped tar archive with these entries:
 ///
@@ -66,10 +71,41 @@ public final class BackupArchive {
     /// The last entry of an archive.
     /// @param parts the parts that were received completely
     /// @param missing a message for each item that is not in the backup
-    public record Trailer(List<CompletePart> parts, List<String> missing) {
+    /// @param moved the homes that moved during the backup. Carrel 0.17.0 does not write this list
+    public record Trailer(
+            List<CompletePart> parts,
+            List<String> missing,
+            @Nullable List<MovedHome> moved) {
         public Trailer {
             parts = List.copyOf(parts);
             missing = List.copyOf(missing);
+        }
+
+        /// Returns the locations that may be newer than those in the nodes' own parts.
+        HomeLocations movedHomes() {
+            Map<Owner, HomeLocations.Entry> entries = new HashMap<>();
+            if (moved != null) for (MovedHome home : moved) entries.put(Owner.parse(home.owner()), home.entry());
+            return new HomeLocations(entries);
+        }
+    }
+
+    /// The location from which a home was backed up; see `HomeLocations.Entry`.
+    public record MovedHome(
+            String owner,
+            String node,
+            long version,
+            @Nullable String account) {
+        static MovedHome of(Owner owner, HomeLocations.Entry entry) {
+            return new MovedHome(
+                    owner.value(),
+                    entry.node().value(),
+                    entry.version(),
+                    entry.account().map(AccountId::value).orElse(null));
+        }
+
+        HomeLocations.Entry entry() {
+            return new HomeLocations.Entry(
+                    new NodeName(node), version, Optional.ofNullable(account).map(AccountId::new));
         }
     }
 

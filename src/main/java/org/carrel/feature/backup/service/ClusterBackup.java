@@ -7,6 +7,8 @@ import java.io.OutputStream;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,13 +38,14 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.model.Completeness;
 import org.carrel.feature.backup.service.BackupArchive.CompletePart;
 import org.carrel.feature.backup.service.BackupArchive.Manifest;
+import org.carrel.feature.backup.service.BackupArchive.MovedHome;
 import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
 import org.carrel.feature.backup.service.BackupArchive.Trailer;
 import org.carrel.feature.backup.service.BackupService.Content;
 
 /// Collects the parts of all nodes into one unencrypted archive. A node or part that fails is reported, and the backup
 /// continues with the others.
-/// @param locations used to report the users whose homes are missing
+/// @param locations used to follow the homes that move, and to report those that are missing
 /// @param key       empty if this node is not in a cluster
 public record ClusterBackup(
         Views views, Nodes nodes, Supplier<HomeLocations> locations, Optional<KeyPart> key, InstantSource time)
@@ -75,6 +79,12 @@ public record ClusterBackup(
     private final class BackupRun {
         private final TarArchiveOutputStream tar;
         private final List<CompletePart> complete = new ArrayList<>();
+        /// The names of the parts that were requested. A name can be used only once in an archive.
+        private final Set<String> requested = new HashSet<>();
+        /// The cause of each part's failure. A failure does not count if another node provides the home instead.
+        private final Map<String, String> failures = new LinkedHashMap<>();
+
+        private final Map<NodeName, Integer> unanswered = new HashMap<>();
         private final MissingList missingParts = new MissingList(MAX_MISSING);
         private final MissingList missingFiles = new MissingList(MAX_MISSING);
 
@@ -92,13 +102,18 @@ public record ClusterBackup(
             addJson(BackupArchive.MANIFEST, new Manifest(BackupArchive.FORMAT, time.instant(), announced));
             if (key.isPresent()) addKey(key.get());
             contents.forEach(this::reportShortenedList);
-            for (Map.Entry<NodeName, Content> node : contents.entrySet())
-                addNode(node.getKey(), node.getValue().parts());
-            reportHomesMovedSince(atStart);
+            Map<String, NodeName> homeNodes = new HashMap<>();
+            atStart.entries().forEach((user, home) -> homeNodes.put(PartNames.home(user), home.node()));
+            addNodes(
+                    contents, (node, part) -> homeNodes.getOrDefault(part, node).equals(node));
+            List<MovedHome> moved = addHomesMovedSince(atStart, contents.keySet());
+            // A user's directories on other nodes come last, because a home that moves there needs the part's name.
+            addNodes(contents, (node, part) -> !requested.contains(node + "/" + part));
             for (Map.Entry<NodeName, Content> node : contents.entrySet())
                 if (!node.getValue().sharedHomes()) reportAbsentHomes(node.getKey(), node.getValue(), atStart);
+            failures.forEach((part, cause) -> missingParts.add(part + " was not backed up: " + cause));
             BackupOutcome outcome = outcome();
-            addJson(BackupArchive.END, new Trailer(complete, outcome.missing()));
+            addJson(BackupArchive.END, new Trailer(complete, outcome.missing(), moved));
             tar.finish();
             return outcome;
         }
@@ -161,11 +176,18 @@ public record ClusterBackup(
             return contents;
         }
 
-        private void addNode(NodeName node, List<String> parts) throws IOException, InterruptedException {
-            int unanswered = 0;
-            for (String part : parts)
-                if (unanswered == MAX_UNANSWERED) reportPart(node, part, "the node stopped responding");
-                else unanswered = addPart(node, part) || responds(node) ? 0 : unanswered + 1;
+        private void addNodes(Map<NodeName, Content> contents, BiPredicate<NodeName, String> isDue)
+                throws IOException, InterruptedException {
+            for (Map.Entry<NodeName, Content> node : contents.entrySet())
+                for (String part : node.getValue().parts())
+                    if (isDue.test(node.getKey(), part)) addIfResponding(node.getKey(), part);
+        }
+
+        private void addIfResponding(NodeName node, String part) throws IOException, InterruptedException {
+            requested.add(node + "/" + part);
+            int count = unanswered.getOrDefault(node, 0);
+            if (count == MAX_UNANSWERED) reportPart(node, part, "the node stopped responding");
+            else unanswered.put(node, addPart(node, part) || responds(node) ? 0 : count + 1);
         }
 
         private boolean responds(NodeName node) throws InterruptedException {
@@ -217,7 +239,7 @@ public record ClusterBackup(
         }
 
         private void reportPart(NodeName node, String part, String cause) {
-            missingParts.add(node + "/" + part + " was not backed up: " + cause);
+            failures.put(node + "/" + part, cause);
         }
 
         /// Reports the homes on nodes that are not in the backup, including nodes that have left the cluster.
@@ -278,16 +300,39 @@ public record ClusterBackup(
                 }
         }
 
-        /// Reports the home directories that moved to another node during the backup. The backup can miss such
-        /// a directory twice: the old node no longer has it, and the new node had not listed it yet.
-        private void reportHomesMovedSince(HomeLocations before) {
+        /// Backs up the homes that have moved during the backup from their new nodes. This also replaces a copy that
+        /// the old node has provided, because the records of some nodes in the backup may already name the new node.
+        private List<MovedHome> addHomesMovedSince(HomeLocations before, Set<NodeName> included)
+                throws IOException, InterruptedException {
             HomeLocations now = locations.get();
-            List<Owner> moved = before.entries().keySet().stream()
-                    .filter(user -> now.of(user).isPresent() && !now.of(user).equals(before.of(user)))
-                    .toList();
-            if (!moved.isEmpty())
-                missingParts.add("the home directories of " + names(moved)
+            List<MovedHome> moved = new ArrayList<>();
+            List<Owner> missed = new ArrayList<>();
+            for (Map.Entry<Owner, HomeLocations.Entry> home : before.entries().entrySet()) {
+                Owner user = home.getKey();
+                HomeLocations.Entry from = home.getValue();
+                HomeLocations.Entry to = now.entry(user).orElse(from);
+                if (to.node().equals(from.node()) && to.version() == from.version()) continue;
+                String part = PartNames.home(user);
+                String name = to.node() + "/" + part;
+                if (included.contains(to.node()) && !requested.contains(name)) addIfResponding(to.node(), part);
+                if (complete.stream().noneMatch(it -> it.name().equals(name) && it.bytes() > 0)) {
+                    missed.add(user);
+                    continue;
+                }
+                moved.add(MovedHome.of(user, to));
+                if (!to.node().equals(from.node())) discard(from.node() + "/" + part);
+            }
+            if (!missed.isEmpty())
+                missingParts.add("the home directories of " + names(missed)
                         + " may be missing, because they were moved to another node during the backup");
+            return moved;
+        }
+
+        /// The part's bytes stay in the archive, but a restore skips every part that the trailer does not list.
+        private void discard(String name) {
+            complete.removeIf(it -> it.name().equals(name));
+            failures.remove(name);
+            requested.add(name);
         }
     }
 

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.Loop;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.OutgoingTransfer;
 
-/// Serves this node's backup parts in pieces. At most `MAX_OPEN_PARTS` parts can be open at a time. Opening a part
-/// first closes any abandoned parts.
+/// Serves this node's backup parts in pieces. At most `MAX_OPEN_PARTS` parts can be open at a time.
 public final class NodeBackup implements BackupService, AutoCloseable {
     private static final int MAX_OPEN_PARTS = 4;
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
@@ -19,6 +19,12 @@ public final class NodeBackup implements BackupService, AutoCloseable {
 
     private final Source source;
     private final Map<String, OutgoingTransfer> open = new ConcurrentHashMap<>();
+
+    /// An abandoned part would keep its home from moving until the next backup.
+    private final Loop expiry = Loop.onDemand("backup-parts", Duration.ofMinutes(1), () -> {
+        closeAbandoned();
+        return !open.isEmpty();
+    });
 
     /// Provides the parts. Every call reflects the current state.
     public interface Source {
@@ -54,15 +60,22 @@ public final class NodeBackup implements BackupService, AutoCloseable {
 
     @Override
     public synchronized String open(String part) throws IOException, InterruptedException {
+        closeAbandoned();
         for (Map.Entry<String, OutgoingTransfer> one : List.copyOf(open.entrySet()))
-            if (one.getValue().idleTime().compareTo(IDLE_TIMEOUT) > 0
-                    || open.size() == MAX_OPEN_PARTS && one.getValue().isFinished()) close(one.getKey());
+            if (open.size() == MAX_OPEN_PARTS && one.getValue().isFinished()) close(one.getKey());
         if (open.size() == MAX_OPEN_PARTS)
             throw new IOException("too many backups are in progress; wait until they"
                     + " finish. An interrupted backup times out after " + IDLE_TIMEOUT.toMinutes() + " minutes");
         String name = RandomBytes.hex(16);
         open.put(name, new OutgoingTransfer("backup-part", MAX_PIECE_BYTES, READ_TIMEOUT, source.part(part)::write));
+        expiry.request();
         return name;
+    }
+
+    private void closeAbandoned() {
+        open.forEach((name, part) -> {
+            if (part.idleTime().compareTo(IDLE_TIMEOUT) > 0) close(name);
+        });
     }
 
     /// Returns one piece of a backup part. A finished part stays open until `open` needs its slot. Until then, its
@@ -87,6 +100,7 @@ public final class NodeBackup implements BackupService, AutoCloseable {
 
     @Override
     public void close() {
+        expiry.stop();
         new ArrayList<>(open.keySet()).forEach(this::close);
     }
 }

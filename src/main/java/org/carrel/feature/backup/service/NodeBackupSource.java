@@ -19,6 +19,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.backup.service.BackupService.Content;
 import org.carrel.feature.homes.api.AttachedHomes;
+import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.storage.HomeFiles;
@@ -31,6 +32,7 @@ public record NodeBackupSource(
         Path settingsFile,
         LiveAppCatalog catalog,
         HomeFiles homes,
+        HomeGuard guard,
         StoredCopies copies,
         LedgerSnapshots ledger,
         List<AttachedHomes> attached)
@@ -88,10 +90,8 @@ public record NodeBackupSource(
         if (name.equals(PartNames.LEDGER)) return this::writeLedger;
         if (!PartNames.isHome(name)) throw new IOException("the backup of this node has no part named " + name);
 
-        Owner owner = PartNames.ownerOf(name).orElseThrow();
-        return to -> homes.packInUse(owner, to).stream()
-                .map(message -> "could not read a file in the home directory of " + owner + ": " + message)
-                .toList();
+        return new HomePart(
+                PartNames.ownerOf(name).orElseThrow(), settings.node().name(), guard, homes, copies);
     }
 
     private List<String> writeFiles(OutputStream to) throws IOException, InterruptedException {

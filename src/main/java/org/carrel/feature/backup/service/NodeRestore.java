@@ -60,6 +60,7 @@ public final class NodeRestore implements AutoCloseable {
     private final Instant backupTime;
     private final Set<NodeName> others;
     private final Map<String, CompletePart> completeParts;
+    private final HomeLocations movedHomes;
     private final boolean keepSettings;
     private final FeatureSet features;
     private final StoredHomes storedHomes;
@@ -118,6 +119,7 @@ public final class NodeRestore implements AutoCloseable {
         this.storedHomes = features.implementing(StoredHomes.class).getFirst();
         this.storedLedger = features.implementing(StoredLedger.class).getFirst();
         this.completeParts = archive.end().parts().stream().collect(Collectors.toMap(CompletePart::name, part -> part));
+        this.movedHomes = archive.end().movedHomes();
     }
 
     /// @throws IOException if Carrel is running with the node's state directory
@@ -203,6 +205,7 @@ public final class NodeRestore implements AutoCloseable {
         Files.deleteIfExists(InstallationDefaults.file(state));
         restoredFiles = restore.restore(from);
         settings = load();
+        if (!movedHomes.entries().isEmpty()) storedHomes.mergeLocations(settings, movedHomes);
         Path ledger = StateDirectory.LEDGER.in(settings);
         if (!hasSessions) storedLedger.moveLedger(ledger, ledger.resolve("ledger" + suffix));
         Path directory = settings.cluster().key();

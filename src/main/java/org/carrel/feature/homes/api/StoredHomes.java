@@ -16,6 +16,9 @@ public interface StoredHomes {
     /// Reads the locations of homes, whichever version wrote them.
     HomeLocations storedLocations(Settings settings) throws IOException;
 
+    /// Adds locations that the cluster has recorded. A stored location that is newer stays in effect.
+    void mergeLocations(Settings settings, HomeLocations locations) throws IOException;
+
     /// Records that the home directories of the nodes in `others` were restored to this disk. Carrel updates their
     /// recorded locations at its next startup.
     void takeOver(Settings settings, Set<NodeName> others) throws IOException;

@@ -88,7 +88,7 @@ class LargeBackupTest {
     void a_restore_accepts_the_checksums_of_all_homes_even_with_the_longest_names() {
         String name = "n".repeat(63) + "/" + PartNames.home(new UserId("u".repeat(64)));
         CompletePart part = new CompletePart(name, 1L << 40, SUM);
-        long thousand = Json.bytes(new Trailer(Collections.nCopies(1_000, part), List.of())).length;
+        long thousand = Json.bytes(new Trailer(Collections.nCopies(1_000, part), List.of(), List.of())).length;
         assertThat(thousand * HomeLocations.MAX_ENTRIES / 1_000).isLessThan(BackupArchive.MAX_JSON_BYTES);
     }
 }
