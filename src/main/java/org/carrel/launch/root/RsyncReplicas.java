@@ -283,6 +283,9 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
     public HomeContents inspect(Owner user) throws IOException, InterruptedException {
         if (homes.isOfSystemAccount(user)) return new HomeContents(0, 0, "it belongs to a system account");
         Path home = existingHome(user);
+        // The import runs in another process, so only its directory shows that the home is about to be filled.
+        if (Files.exists(home.resolveSibling(HomeImport.PARTIAL + user)))
+            return new HomeContents(0, 0, "an import into it is running or was interrupted");
         return HomeInspection.of(home, asOwner(user, home));
     }
 

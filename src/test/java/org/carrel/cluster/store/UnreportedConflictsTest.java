@@ -23,7 +23,7 @@ class UnreportedConflictsTest {
             """
             acme-accounts acme-certificates acme-challenges acme-orders alert-notifications alert-reports
             archived-accounts branches conflicts content-keys course-files course-storage deletions disk-use file-users
-            handout-deliveries home-additions job-mail last-seen page-errors pin-uses pool-accounts
+            handout-deliveries home-additions home-moves job-mail last-seen page-errors pin-uses pool-accounts
             provider-profiles published-runs report-failure-notices revision-reports student-work writable-folders
             """,
             "The only changes are to add and to take away, and taking away always wins",

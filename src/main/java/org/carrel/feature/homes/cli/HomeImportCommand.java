@@ -208,10 +208,21 @@ public final class HomeImportCommand extends ConsoleCommand {
             String imported = URLEncoder.encode(source.directory().toString(), StandardCharsets.UTF_8);
             target.client().post(prepare + "?imported=" + imported, Map.of());
         } catch (IOException failed) {
+            if (failed instanceof ApiException) requireStillHere(target, user);
             printlnError(Formatting.clean("Warning: the import for " + user + " may be missing from the audit log, and"
                     + " the files may have no replica until the user's first session: " + failed.getMessage()));
         }
         return size;
+    }
+
+    /// The imported files may have missed a move that had already started.
+    private static void requireStillHere(Target target, UserId user) throws IOException {
+        String node = target.client()
+                .get(ApiProtocol.HOMES + "/" + user, HomeInfo.class)
+                .node();
+        if (node != null && !node.equals(target.node()))
+            throw new IOException("the home directory of " + user + " moved to " + node
+                    + " during the import; repeat the import on that node");
     }
 
     private void printOmission(Omission omission) {

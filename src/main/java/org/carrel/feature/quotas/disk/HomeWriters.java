@@ -7,7 +7,6 @@ import java.util.Set;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
@@ -15,14 +14,11 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.HomeLocator;
 
 /// Finds the sessions on this node that can write to their user's home directory.
-/// Only one thread may use an instance.
 public final class HomeWriters {
     private final NodeName node;
     private final Views agent;
     private final AppCatalog catalog;
     private final HomeLocator homes;
-    private Map<UserId, Set<SessionId>> previous = Map.of();
-    private HomeLocations locations = HomeLocations.EMPTY;
 
     /// @param agent provides only this node's sessions
     public HomeWriters(NodeName node, Views agent, AppCatalog catalog, HomeLocator homes) {
@@ -37,10 +33,10 @@ public final class HomeWriters {
         for (Session session : agent.current().sessions().values())
             if (session.owner() instanceof UserId user && canWrite(session))
                 writers.computeIfAbsent(user, _ -> new HashSet<>()).add(session.id());
-        // Listing all homes is expensive, and a home does not move while a session keeps files in it.
-        if (!writers.equals(previous)) locations = homes.locations();
-        previous = Map.copyOf(writers);
-        writers.keySet().removeIf(user -> !locations.of(user).orElse(node).equals(node));
+        // A home can move away while a session that keeps no files runs here.
+        writers.keySet()
+                .removeIf(user ->
+                        homes.entry(user).filter(it -> !it.node().equals(node)).isPresent());
         return writers;
     }
 
