@@ -84,6 +84,7 @@ class RootCodeTest {
                         "editor-state.pl",
                         "files.pl",
                         "hidden-changes.pl",
+                        "unshare.pl",
                         "workspace.sh");
     }
 

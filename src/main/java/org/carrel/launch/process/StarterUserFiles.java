@@ -158,6 +158,12 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
+    public boolean unshareSnapshots(Owner user) throws IOException {
+        return starter.ask(new Request.UnshareSnapshots(user), Response.Changed.class)
+                .isChanged();
+    }
+
+    @Override
     public void limitSnapshots(Owner user, long maxBytes, Instant now) throws IOException {
         starter.run(new Request.LimitSnapshots(user, maxBytes, now));
     }

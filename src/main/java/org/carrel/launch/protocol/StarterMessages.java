@@ -159,6 +159,9 @@ public final class StarterMessages {
 
         record LimitSnapshots(Owner user, long maxBytes, Instant now) implements Request {}
 
+        /// The response is `Changed`, which says whether work is left.
+        record UnshareSnapshots(Owner user) implements Request {}
+
         /// The response is `FoundCopies`.
         record Copies() implements Request {}
 

@@ -126,7 +126,8 @@ public final class StarterWire {
         LIMIT_SNAPSHOTS,
         INSPECT_HOME,
         RECEIVE_HOME,
-        DEMOTE_HOME
+        DEMOTE_HOME,
+        UNSHARE_SNAPSHOTS
     }
 
     private enum ResponseType {
@@ -295,6 +296,8 @@ public final class StarterWire {
                     out.writeLong(maxBytes);
                     out.writeLong(now.toEpochMilli());
                 }
+                case Request.UnshareSnapshots(var user) ->
+                    write(writeEnum(out, RequestType.UNSHARE_SNAPSHOTS), user.value());
                 case Request.FormerCopies() -> writeEnum(out, RequestType.FORMER_COPIES);
                 case Request.Erase(var former) -> write(writeEnum(out, RequestType.ERASE), former);
                 case Request.Copies() -> writeEnum(out, RequestType.COPIES);
@@ -413,6 +416,7 @@ public final class StarterWire {
                 new Request.PruneReplica(Owner.parse(text(in)), readBoolean(in), Instant.ofEpochMilli(in.getLong()));
             case LIMIT_SNAPSHOTS ->
                 new Request.LimitSnapshots(Owner.parse(text(in)), in.getLong(), Instant.ofEpochMilli(in.getLong()));
+            case UNSHARE_SNAPSHOTS -> new Request.UnshareSnapshots(Owner.parse(text(in)));
             case FORMER_COPIES -> new Request.FormerCopies();
             case ERASE -> new Request.Erase(copy(in));
             case COPIES -> new Request.Copies();

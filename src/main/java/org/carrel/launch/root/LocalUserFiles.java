@@ -573,6 +573,12 @@ public final class LocalUserFiles implements UserFiles {
     }
 
     @Override
+    public boolean unshareSnapshots(Owner user) throws IOException, InterruptedException {
+        requireResponsive(user);
+        return replicas.unshareSnapshots(user);
+    }
+
+    @Override
     public void limitSnapshots(Owner user, long maxBytes, Instant now) throws IOException, InterruptedException {
         requireResponsive(user);
         replicas.limitSnapshots(user, maxBytes, now);

@@ -35,11 +35,12 @@ import org.carrel.domain.user.Owner;
 /// | `files` | the replica |
 /// | `snapshots/<time>` | the replica as it was until that time; unchanged files are hard links |
 /// | `former/<milliseconds>` | a link to the snapshot that was the replica of that time |
-/// | `incomplete/<inode>` | marks a version that lacks unreadable files; renaming keeps the inode |
+/// | `incomplete/<inode>` | marks a version that lacks files; renaming keeps the inode |
 /// | `incoming` | a transfer in progress |
 /// | `basis` | during a transfer, hard links to the files of the replica that have no hidden changes |
 /// | `complete` | a finished transfer that is about to become `files` |
 /// | `returned` | files that are on their way into the user's home on this node |
+/// | `shared`, `unsharing` | see `SharedSnapshots` |
 /// | `older/<date>` | old versions of files, left by an earlier Carrel release |
 ///
 /// @param separateUids whether each user has a separate uid
@@ -73,7 +74,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     }
 
     /// Creates an empty directory for a transfer.
-    /// @param name `INCOMING`, `BASIS` or `RETURNED`
+    /// @param name such as `INCOMING`, `BASIS` or `RETURNED`
     Path prepare(String name) throws IOException, InterruptedException {
         Path directory = root.resolve(name);
         delete(directory);
@@ -163,6 +164,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     /// it too.
     void prune(Instant now) throws IOException, InterruptedException {
         for (Instant expired : SnapshotRetention.expired(snapshots(), now)) delete(snapshot(expired));
+        if (snapshots().isEmpty()) new SharedSnapshots(this).forget();
         deleteExpiredLinks();
         deleteExpiredMarks();
         delete(root.resolve(INCOMING));
@@ -233,6 +235,10 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
 
     private Path snapshot(Instant time) {
         return root.resolve("snapshots").resolve(HomesDirectory.TIME.format(time));
+    }
+
+    List<Path> snapshotsNewestFirst() throws IOException {
+        return snapshots().stream().sorted().map(this::snapshot).toList().reversed();
     }
 
     private List<Instant> snapshots() throws IOException {

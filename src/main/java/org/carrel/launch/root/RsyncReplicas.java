@@ -392,8 +392,19 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         StoredCopy replica = homes.find(user, Kind.REPLICA);
         if (!replica.exists()) throw new IOException("this node has no replica of the home directory of " + user);
         if (replica.label().transfer().isEmpty()) homes.replica(user).deletePartialFiles();
+        try {
+            new SharedSnapshots(homes.replica(user)).mark(Instant.now());
+        } catch (IOException failed) {
+            // A full disk must not keep the user from the home.
+            log.warn("could not mark the snapshots that share files user={} cause={}", user, failed.toString());
+        }
         homes.install(user, homes.replica(user).current(), replica.label());
         homes.relabel(replica, replica.label().accountOnly());
+    }
+
+    @Override
+    public boolean unshareSnapshots(Owner user) throws IOException, InterruptedException {
+        return new SharedSnapshots(homes.replica(user)).unshare();
     }
 
     @Override

@@ -271,6 +271,7 @@ public final class Starter implements AutoCloseable {
                 done(() -> userFiles.prune(user, isObsolete, now));
             case Request.LimitSnapshots(var user, var maxBytes, var now) ->
                 done(() -> userFiles.limitSnapshots(user, maxBytes, now));
+            case Request.UnshareSnapshots(var user) -> new Response.Changed(userFiles.unshareSnapshots(user));
             case Request.FormerCopies() -> new Response.FoundCopies(userFiles.formerCopies());
             case Request.Erase(var former) -> done(() -> userFiles.erase(former));
             case Request.Copies() -> new Response.FoundCopies(userFiles.all());

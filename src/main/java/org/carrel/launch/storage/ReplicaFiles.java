@@ -54,9 +54,15 @@ public interface ReplicaFiles {
             throws IOException, InterruptedException;
 
     /// Atomically turns this node's replica into the user's home directory. Any previous home on this node is
-    /// renamed and kept.
+    /// renamed and kept. The snapshots share files with the home until `unshareSnapshots` has finished.
     /// @throws IOException if there is no replica
     void restore(Owner user) throws IOException, InterruptedException;
+
+    /// Gives the snapshots their own copies of some of the files that they share with the home since `restore`. A
+    /// file that has been written to since then is removed from the snapshots instead. One call takes a few seconds,
+    /// and changes the change times of files in the home.
+    /// @return whether work is left
+    boolean unshareSnapshots(Owner user) throws IOException, InterruptedException;
 
     /// Deletes a replica's expired snapshots and the remains of interrupted transfers.
     /// @param isObsolete whether the replica itself is no longer needed. If true, the replica becomes a snapshot

@@ -102,6 +102,7 @@ class StarterWireTest {
             new Request.DemoteHome(ADA, LABEL),
             new Request.FingerprintHome(ADA, Duration.ofSeconds(3)),
             new Request.PruneReplica(ADA, true, Instant.ofEpochMilli(1234)),
+            new Request.UnshareSnapshots(ADA),
             new Request.LimitSnapshots(ADA, 1L << 33, Instant.ofEpochMilli(1234)),
             new Request.Copies(),
             new Request.FindCopy(ADA, StoredCopy.Kind.REPLICA),

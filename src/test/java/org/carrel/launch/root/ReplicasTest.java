@@ -278,6 +278,63 @@ class ReplicasTest {
         assertThat(there.resolve("note")).hasContent("dear");
     }
 
+    /// Leaves two snapshots of the same files, and returns the home that the replica has become.
+    private Path promoteWithSnapshots() throws Exception {
+        for (int i = 0; i < 3; i++) copy();
+        n2.replicas().restore(ADA);
+        return n2.home(ADA);
+    }
+
+    private void unshare() throws Exception {
+        for (int steps = 1; n2.replicas().unshareSnapshots(ADA); steps++)
+            assertThat(steps).isLessThan(100);
+    }
+
+    @Test
+    void a_write_to_a_promoted_replica_does_not_change_its_snapshots() throws Exception {
+        String name = "a folder/line\n*";
+        Files.setAttribute(writeWithOldTime(home.resolve(name), "x = 1"), "unix:mode", 0640);
+        Files.setLastModifiedTime(home.resolve("a folder"), FileTime.from(NOW));
+        Path there = promoteWithSnapshots();
+        unshare();
+        Files.writeString(there.resolve(name), "x = 2");
+
+        Path first = replica.resolve("snapshots/20260102-100000-000");
+        assertThat(first.resolve(name)).hasContent("x = 1");
+        assertThat(Files.getAttribute(first.resolve(name), "unix:mode")).isEqualTo(0100640);
+        assertThat(Files.getAttribute(first.resolve(name), "unix:nlink")).isEqualTo(2);
+        for (String path : List.of(name, "a folder"))
+            assertThat(Files.getLastModifiedTime(first.resolve(path))).isEqualTo(FileTime.from(NOW));
+        assertThat(replica.toFile().list()).doesNotContain("shared", "unsharing", "incomplete");
+    }
+
+    @Test
+    void a_file_that_is_written_before_it_is_unshared_leaves_the_snapshots() throws Exception {
+        writeWithOldTime(home.resolve("note"), "x = 1");
+        writeWithOldTime(home.resolve("other"), "kept");
+        Path there = promoteWithSnapshots();
+        // The clock of a file system can lag behind, so the marker gets an earlier time.
+        Path marker = replica.resolve("shared");
+        Files.writeString(marker, Files.readString(marker).replaceAll(" \\d+", " " + (NOW.getEpochSecond() + 1)));
+        Files.writeString(there.resolve("note"), "x = 2");
+        Files.delete(there.resolve("note"));
+        unshare();
+        assertThat(replica.resolve("snapshots/20260102-100000-000").toFile().list())
+                .containsExactly("other");
+        assertThat(replica.resolve("incomplete").toFile().list()).hasSize(2);
+    }
+
+    @Test
+    void a_home_that_has_become_the_replica_again_keeps_sharing_its_files() throws Exception {
+        writeWithOldTime(home.resolve("note"), "x = 1");
+        promoteWithSnapshots();
+        n2.replicas().demote(ADA, HomeLabel.NONE.with(TRANSFER));
+        unshare();
+        assertThat(Files.getAttribute(replica.resolve("files/note"), "unix:nlink"))
+                .isEqualTo(3);
+        assertThat(replica.resolve("shared")).doesNotExist();
+    }
+
     @Test
     void a_returned_file_that_differs_only_in_its_content_is_kept() throws Exception {
         Path note = Files.writeString(home.resolve("note"), "x = 1");

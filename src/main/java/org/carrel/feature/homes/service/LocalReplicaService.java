@@ -80,6 +80,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private final Views views;
     private final InstantSource time;
     private final Loop pruning;
+    private final SnapshotUnsharing unsharing;
     private final InventoryLog inventoryLog = new InventoryLog();
     private final Map<String, IncomingReplica> transfers = new ConcurrentHashMap<>();
     private final Set<Owner> restoring = ConcurrentHashMap.newKeySet();
@@ -113,12 +114,19 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         this.views = views;
         this.time = time;
         this.divergedCopies = new DivergedCopyReceiver(registry, copies, files, list, bytesPerSecond, time, additions);
-        this.pruning = Loop.every("snapshots", PRUNE_EVERY, stored::pruneAll).onPlatformThread();
+        this.unsharing = new SnapshotUnsharing(stored, files, reserve);
+        this.pruning = Loop.every("snapshots", PRUNE_EVERY, this::pruneAll).onPlatformThread();
+    }
+
+    /// Also resumes the unsharing that a restart, a failure or a full disk has stopped.
+    void pruneAll() throws IOException, InterruptedException {
+        stored.pruneAll().forEach(unsharing::request);
     }
 
     /// @param localAlerts this node's alerts, which other nodes show to their administrators; must not block
     public void start(AlertSource localAlerts) {
         problems = localAlerts;
+        unsharing.start();
         pruning.start();
     }
 
@@ -163,6 +171,15 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         return stored;
     }
 
+    SnapshotUnsharing unsharing() {
+        return unsharing;
+    }
+
+    /// Works like `StoredReplicas.tryLock`, but waits for a step of the unsharing.
+    private boolean tryLock(Owner user) throws InterruptedException {
+        return unsharing.isPending(user) ? stored.lockSoon(user) : stored.tryLock(user);
+    }
+
     // ---- transfers
 
     @Override
@@ -181,7 +198,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         if (offer.isMove()) cancelTransfers(user);
         else if (transfers.size() >= MAX_TRANSFERS)
             return new Answer.Refused<>("too many home directories are already being copied to the node");
-        if (restoring.contains(user) || !(offer.isMove() ? stored.lockSoon(user) : stored.tryLock(user)))
+        if (restoring.contains(user) || !(offer.isMove() ? stored.lockSoon(user) : tryLock(user)))
             return new Answer.Refused<>("the home directory of " + user + " is already being copied");
         boolean isStarted = false;
         try {
@@ -367,7 +384,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         try {
             // A transfer from a node that has just failed would hold the lock until it is abandoned.
             cancelTransfers(user);
-            if (!stored.tryLock(user))
+            if (!tryLock(user))
                 return new Answer.Refused<>(
                         Message.of("home.replica-updating", "the replica is being updated; try again in a minute"));
             try {
@@ -396,12 +413,17 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
                 throw new IOException("the replica of the home directory of " + user + " has changed during the move");
             return homes.replaceDirectory(user, copies, () -> {
                 commit.run();
-                files.restore(user);
+                restoreFiles(user);
                 stored.refresh(user);
             });
         } finally {
             stored.unlock(user);
         }
+    }
+
+    private void restoreFiles(Owner user) throws IOException, InterruptedException {
+        files.restore(user);
+        unsharing.request(user);
     }
 
     /// Makes the directory of a home that has moved away its replica. The caller must hold the replica's lock.
@@ -428,7 +450,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
                             + " try again",
                     homes.me(),
                     user));
-        homes.replaceDirectory(user, copies, () -> files.restore(user));
+        homes.replaceDirectory(user, copies, () -> restoreFiles(user));
         list.recordPromotion(replica.get());
         log.info(
                 "restored a home directory from its replica user={} from={} replica_time={}",
@@ -470,6 +492,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     @Override
     public void close() {
         pruning.close(Loop.SHORT_CLOSE_TIMEOUT);
+        unsharing.close();
         transfers.values().forEach(IncomingReplica::close);
         Threads.runUntilInterrupted(() -> {
             for (IncomingReplica one : transfers.values()) one.cancel(CLOSE_TIMEOUT);

@@ -257,15 +257,21 @@ final class StoredReplicas {
     }
 
     /// Deletes expired snapshots and the remains of interrupted transfers.
-    void pruneAll() throws IOException, InterruptedException {
-        for (StoredCopy copy : copies.all()) {
-            if (copy.kind() != Kind.REPLICA || !tryLock(copy.user())) continue;
+    /// @return the users who had a replica or snapshots
+    List<Owner> pruneAll() throws IOException, InterruptedException {
+        List<Owner> users = copies.all().stream()
+                .filter(copy -> copy.kind() == Kind.REPLICA)
+                .map(StoredCopy::user)
+                .toList();
+        for (Owner user : users) {
+            if (!tryLock(user)) continue;
             try {
-                prune(copy.user());
+                prune(user);
             } finally {
-                unlock(copy.user());
+                unlock(user);
             }
         }
+        return users;
     }
 
     /// Limits the space of the user's snapshots after a transfer. The caller must hold the lock from `tryLock`.

@@ -219,6 +219,26 @@ class ReplicationTest {
     }
 
     @Test
+    void snapshots_are_unshared_from_a_restored_home_as_soon_as_the_disk_has_room() throws Exception {
+        n1.writeInSession("old", "kept");
+        Files.setLastModifiedTime(n1.home().resolve("old"), FileTime.from(Instant.EPOCH.plusSeconds(60)));
+        replicatedNote("first");
+        Machine second = replicatedNote("the second");
+        lab.cutOff(n1);
+        second.replicas.restore(ADA);
+        assertThat(second.replicas.unsharing().isPending(ADA)).isTrue();
+        Path file = second.home().resolve("old");
+        second.freeSpace = () -> 20.5;
+        assertThat(second.replicas.unsharing().runRound()).isFalse();
+        assertThat(Files.getAttribute(file, "unix:nlink")).isEqualTo(2);
+
+        second.freeSpace = () -> 50;
+        second.replicas.pruneAll();
+        Await.until("the unsharing", () -> !second.replicas.unsharing().runRound());
+        assertThat(Files.getAttribute(file, "unix:nlink")).isEqualTo(1);
+    }
+
+    @Test
     void a_concurrent_second_restore_is_rejected() throws Exception {
         Machine second = replicatedNote("dear");
         lab.cutOff(n1);
