@@ -27,6 +27,7 @@ import org.carrel.base.file.Durable;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
@@ -313,13 +314,20 @@ public final class HomesDirectory implements StoredCopies {
     /// Replaces the replica of a home directory with the files of a completed transfer.
     void commit(StoredCopy previous, HomeLabel label, Instant now) throws IOException {
         boolean isDone = ifUnchanged(previous, () -> {
-            replica(previous.user()).commit(now, previous.label().transfer().map(HomeLabel.Transfer::at));
+            ReplicaDirectory replica = replica(previous.user());
+            Optional<Instant> replicaTime = previous.label().transfer().map(HomeLabel.Transfer::at);
+            if (generationOf(label) > generationOf(previous.label()) + 1) replicaTime.ifPresent(replica::markOutdated);
+            replica.commit(now, replicaTime);
             labels.write(name(previous), label);
             return true;
         });
         if (!isDone)
             throw new IOException(
                     "the replica of the home directory of " + previous.user() + " was set aside during the transfer");
+    }
+
+    private static long generationOf(HomeLabel label) {
+        return label.lineage().map(Lineage::generation).orElse(0L);
     }
 
     /// Renames the user's home directory to `.aside.<user>.<time>` and removes its label, so that Carrel never

@@ -1,6 +1,7 @@
 package org.carrel.launch.root;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -12,6 +13,7 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -35,6 +37,7 @@ import org.carrel.domain.user.Owner;
 /// | `files` | the replica |
 /// | `snapshots/<time>` | the replica as it was until that time; unchanged files are hard links |
 /// | `former/<milliseconds>` | a link to the snapshot that was the replica of that time |
+/// | `former/<milliseconds>.outdated` | marks a replica that other nodes had overtaken; see `markOutdated` |
 /// | `incomplete/<inode>` | marks a version that lacks files; renaming keeps the inode |
 /// | `incoming` | a transfer in progress |
 /// | `basis` | during a transfer, hard links to the files of the replica that have no hidden changes |
@@ -50,6 +53,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
     static final String BASIS = "basis";
     static final String RETURNED = "returned";
     private static final String FORMER = "former";
+    private static final String OUTDATED = ".outdated";
     private static final String INCOMPLETE = "incomplete";
     /// Each inode counts as at least one block, so that a limit on space also limits inodes.
     private static final long MIN_INODE_KIB = 4;
@@ -153,6 +157,37 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         }
     }
 
+    /// Records that the replica, which is about to become a snapshot, has missed versions of the home. Its
+    /// snapshot is then listed with the replica's time. It would otherwise pass for newer than those versions.
+    /// @param replicaTime the time in the replica's label
+    void markOutdated(Instant replicaTime) {
+        try {
+            Path former = formerReplica(listedTime(replicaTime, snapshots()));
+            Directories.create(root.resolve(FORMER), separateUids);
+            // As a link, the mark expires with the snapshot.
+            Files.createSymbolicLink(Path.of(former + OUTDATED), root.resolve(FORMER).relativize(former));
+        } catch (IOException _) {
+            // A full disk must not stop the update. The version is still listed, with a later time.
+        }
+    }
+
+    /// Returns the time of each snapshot that was an outdated replica.
+    private Map<Path, Instant> outdatedSnapshots() throws IOException {
+        Map<Path, Instant> times = new HashMap<>();
+        try (DirectoryStream<Path> marks = Files.newDirectoryStream(root.resolve(FORMER), "*" + OUTDATED)) {
+            for (Path mark : marks) {
+                if (Files.notExists(mark)) continue;
+                Instant time = Instant.ofEpochMilli(
+                        Long.parseLong(Files.readSymbolicLink(mark).toString()));
+                Path snapshot = mark.resolveSibling(Files.readSymbolicLink(formerReplica(time)));
+                times.put(snapshot.normalize(), time);
+            }
+        } catch (NoSuchFileException _) {
+            // No replica has become a snapshot, or the links are just expiring.
+        }
+        return times;
+    }
+
     private void deleteExpiredLinks() throws IOException {
         if (Files.notExists(root.resolve(FORMER))) return;
         try (Stream<Path> links = Files.list(root.resolve(FORMER))) {
@@ -204,12 +239,15 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         if (Files.exists(current())) run("exec find \"$1\" -type d -name .~tmp~ -prune -exec rm -rf {} +", current());
     }
 
-    /// Returns the replica and its snapshots by time. A snapshot shows the files just before the time in its name.
+    /// Returns the replica and its snapshots by time. A snapshot shows the files just before the time in its
+    /// name, unless its replica was outdated.
     /// @param replicaTime the time in the replica's label
     NavigableMap<Instant, Path> versions(Optional<Instant> replicaTime) throws IOException {
         NavigableMap<Instant, Path> versions = new TreeMap<>();
         List<Instant> snapshots = snapshots();
-        for (Instant time : snapshots) versions.put(time.minusMillis(1), snapshot(time));
+        Map<Path, Instant> outdated = outdatedSnapshots();
+        for (Instant time : snapshots)
+            versions.put(outdated.getOrDefault(snapshot(time).normalize(), time.minusMillis(1)), snapshot(time));
         replicaTime.ifPresent(time -> versions.put(listedTime(time, snapshots), current()));
         return versions;
     }

@@ -412,8 +412,11 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         ReplicaDirectory directory = homes.replica(user);
         StoredCopy replica = homes.find(user, Kind.REPLICA);
         if (replica.label().transfer().isEmpty()) directory.deletePartialFiles();
-        if (isObsolete && homes.relabel(replica, replica.label().accountOnly()))
-            directory.retire(now, replica.label().transfer().map(Transfer::at));
+        if (isObsolete && homes.relabel(replica, replica.label().accountOnly())) {
+            Optional<Instant> replicaTime = replica.label().transfer().map(Transfer::at);
+            replicaTime.ifPresent(directory::markOutdated);
+            directory.retire(now, replicaTime);
+        }
         directory.prune(now);
         if (Files.notExists(directory.root())) homes.relabel(replica, HomeLabel.NONE);
     }

@@ -19,7 +19,7 @@ import org.carrel.base.file.Durable;
 /// The snapshots of a replica that has become the home. They share files with the home through hard links, so a
 /// program that writes to a file would change its earlier versions too. `unshare.pl` ends that (ADR 18).
 ///
-/// The marker file has a line `<snapshot> <seconds>` for each of these snapshots, with the time of the promotion.
+/// The marker file has a line `<snapshot> <seconds>` for each snapshot, with the time of the promotion.
 record SharedSnapshots(ReplicaDirectory replica) {
     private static final String MARKER = "shared";
     private static final String WORK = "unsharing";
@@ -27,8 +27,8 @@ record SharedSnapshots(ReplicaDirectory replica) {
     /// A step takes a few seconds. This limit is for a slow disk, and is shorter than `Starter.IDLE_TIMEOUT`.
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /// Records that the replica is about to become the home. If the work after an earlier promotion is unfinished,
-    /// it starts again, and its snapshots keep their time.
+    /// Records that the replica is about to become the home. If the work after an earlier promotion is
+    /// unfinished, it starts again, and its snapshots keep their time.
     void mark(Instant now) throws IOException, InterruptedException {
         replica.delete(work());
         Map<String, String> earlier = read();

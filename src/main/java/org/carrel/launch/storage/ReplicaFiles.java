@@ -58,9 +58,9 @@ public interface ReplicaFiles {
     /// @throws IOException if there is no replica
     void restore(Owner user) throws IOException, InterruptedException;
 
-    /// Gives the snapshots their own copies of some of the files that they share with the home since `restore`. A
-    /// file that has been written to since then is removed from the snapshots instead. One call takes a few seconds,
-    /// and changes the change times of files in the home.
+    /// Gives the snapshots their own copies of some of the files that they share with the home since `restore`.
+    /// A file that has been written to since then is removed from the snapshots instead. One call takes a few
+    /// seconds, and changes the change times of files in the home.
     /// @return whether work is left
     boolean unshareSnapshots(Owner user) throws IOException, InterruptedException;
 

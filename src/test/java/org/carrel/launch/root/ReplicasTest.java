@@ -510,6 +510,25 @@ class ReplicasTest {
     }
 
     @Test
+    void only_a_replica_that_has_missed_a_generation_is_marked_as_outdated() throws Exception {
+        Files.writeString(home.resolve("note"), "dear");
+        Lineage first = Lineage.start(UUID.randomUUID()).next("a");
+        List<Lineage> sent = List.of(first, first.next("a"), first.next("a").next("b").next("b"));
+        for (int i = 0; i < sent.size(); i++) {
+            HomeLabel label = HomeLabel.NONE
+                    .with(sent.get(i))
+                    .with(new HomeLabel.Transfer(TRANSFER.from(), NOW.plusSeconds(i), Instant.EPOCH, ""));
+            between((files, from, to) -> {
+                files.receive(ADA, label, FAST, from, to);
+                return true;
+            });
+        }
+        assertThat(replica.resolve("former").toFile().list())
+                .filteredOn(name -> name.endsWith(".outdated"))
+                .containsExactly(NOW.plusSeconds(1).toEpochMilli() + ".outdated");
+    }
+
+    @Test
     void only_files_that_keep_changing_cost_snapshots() throws Exception {
         Path shared = Files.write(home.resolve("data"), new byte[1 << 20]);
         Path snapshots = replica.resolve("snapshots");

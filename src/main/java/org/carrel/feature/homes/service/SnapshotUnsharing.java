@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 
 /// Gives the snapshots of each replica that has become a home their own copies of the home's files (ADR 18).
 ///
-/// One thread takes one short step for each home in turn. Many homes can thus arrive at once without slowing the
-/// sessions, and the recent files of every home are copied early. The disk records what is left to do, so a home
-/// that is given up here is found again by the hourly pruning.
+/// One thread takes one short step for each home in turn. Many homes can thus arrive at once without slowing
+/// the sessions, and the recent files of every home are copied early. The disk records what is left to do, so
+/// the hourly pruning resumes the work after a failure.
 final class SnapshotUnsharing implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SnapshotUnsharing.class);
     /// The pause lets other tasks get a replica's lock.

@@ -234,6 +234,18 @@ class FileManagerTest {
     }
 
     @Test
+    void a_replica_that_the_home_has_left_behind_keeps_its_time_as_a_snapshot() throws Exception {
+        Path file = write("a.R", "first");
+        Instant copied = fixture.snapshot("ada");
+        fixture.retireReplica("ada", copied.plusSeconds(3 * 86_400));
+        Files.delete(file);
+        var version = manager.deleted(ada, HomePath.ROOT).items().getFirst();
+        assertThat(version.at()).isEqualTo(copied);
+        restore("a.R", version.source());
+        assertThat(file).hasContent("first");
+    }
+
+    @Test
     void a_version_that_is_listed_before_the_new_label_is_written_keeps_its_files() throws Exception {
         write("other", "other");
         fixture.snapshot("ada");

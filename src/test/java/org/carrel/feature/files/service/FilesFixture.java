@@ -167,6 +167,10 @@ public final class FilesFixture implements AutoCloseable {
         return now;
     }
 
+    void retireReplica(String name, Instant now) throws Exception {
+        launcher.replicas().prune(new UserId(name), true, now);
+    }
+
     @Override
     public void close() throws IOException {
         local.close();
