@@ -13,7 +13,7 @@ package tutorial tutorial-hardened setup from-jupyterhub
 rstudio rstudio-class rstudio-drain
 pins pin-chain'
 # These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
-ALONE='arm64 class-start cluster-burst engine-overhead growth rserve-queue university warm-sessions'
+ALONE='arm64 balance class-start cluster-burst engine-overhead growth rserve-queue university warm-sessions'
 # Other names of scenarios, as NAME:SCENARIO.
 MERGED='booted-memory:booted-service homework:ordinary-week nbgitpuller:jupyterlab rolling-upgrade:upgrades'
 
@@ -194,6 +194,13 @@ scenario_university() {
         "students=$(size 300 10)" "stops=$(size 500 10)"
 }
 
+# Spread 60 users from one node over three, and move a home of 1 GB at a start. only=class,large-home selects parts.
+scenario_balance() {
+    need_root
+    ! wants_part class || junit BalanceTest
+    ! wants_part large-home || junit LargeHomeMoveTest "files=$(size 50000 5000)"
+}
+
 # Measure 30 forked Shiny sessions beside ordinary ones.
 scenario_forks() { junit ForkTest#a_forked_session_is_ready_sooner_and_smaller "sessions=$(size 30 3)"; }
 
@@ -323,8 +330,8 @@ scenario_editor_tools() {
 # Follow a class through several days on a server from `carrel setup`. The parameters are those of the scenario editors.
 scenario_ordinary_week() { need_renv && with_editors junit OrdinaryWeekTest "renv=$CACHE/renv/lib/R/library" ${small:+origin=own}; }
 
-# Drain a node under a real RStudio Server, move the home, and resume over TLS. Supply rstudio=PATH_OF_RSERVER.
-scenario_rstudio_drain() { need_rstudio && junit RStudioDrainTest; }
+# Drain, turn off and bring back three nodes under JupyterLab and RStudio. rstudio=PATH_OF_RSERVER replaces the double.
+scenario_rstudio_drain() { need_root && junit RStudioDrainTest "workbench=$CACHE/workbench"; }
 
 # Sign in, upload a file, survive a crash and reload a Shiny app, in Firefox and in Chromium. Then check what a
 # notebook can reach from a content host.

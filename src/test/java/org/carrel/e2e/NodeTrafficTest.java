@@ -2,9 +2,7 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -59,13 +57,13 @@ class NodeTrafficTest {
         visitHome(machines.node(1), VISITS / 10);
         // Every node needs one round to get its first lists.
         Thread.sleep(ROUND.plusSeconds(2));
-        long atStart = sentBytes(machines);
+        long atStart = machines.sentBytes();
         Thread.sleep(WINDOW);
-        long afterIdling = sentBytes(machines);
+        long afterIdling = machines.sentBytes();
         visitHome(machines.node(1), VISITS);
         Traffic traffic = new Traffic(
                 (afterIdling - atStart) * 60.0 / WINDOW.toSeconds() / ThreeMachines.NUMBERS.size(),
-                (double) (sentBytes(machines) - afterIdling) / VISITS);
+                (double) (machines.sentBytes() - afterIdling) / VISITS);
         System.out.printf(
                 Locale.ROOT,
                 "| %,d users, %,d homes | a visit to Home %,.1f kB | an idle node sends %,.1f kB a minute |%n",
@@ -94,7 +92,7 @@ class NodeTrafficTest {
 
     private static void measureRestart(ThreeMachines machines) throws Exception {
         RunningCarrel node = machines.node(3);
-        long before = sentBytes(machines);
+        long before = machines.sentBytes();
         node.stop();
         node.startAgain();
         machines.awaitUp();
@@ -103,18 +101,6 @@ class NodeTrafficTest {
                 Locale.ROOT,
                 "| a node restarts with %,.0f kB of user records | all nodes send %,.0f kB |%n",
                 Files.size(node.state().resolve("n/store/users.jsonl")) / 1e3,
-                (sentBytes(machines) - before) / 1e3);
-    }
-
-    /// Returns the bytes that the nodes have sent. The ninth number of an interface counts them (proc(5)).
-    private static long sentBytes(ThreeMachines machines) throws IOException {
-        long bytes = 0;
-        for (int number : ThreeMachines.NUMBERS)
-            for (String line :
-                    Files.readAllLines(Path.of("/proc/" + machines.node(number).pid() + "/net/dev"))) {
-                String[] fields = line.strip().split("[:\\s]+", -1);
-                if (fields[0].equals("eth0")) bytes += Long.parseLong(fields[9]);
-            }
-        return bytes;
+                (machines.sentBytes() - before) / 1e3);
     }
 }

@@ -360,6 +360,14 @@ public final class RunningCarrel implements AutoCloseable {
         return states;
     }
 
+    /// Drains a node, and waits until all the given nodes know it.
+    static void drain(List<RunningCarrel> nodes, String name) throws Exception {
+        HttpResponse<String> response = nodes.getFirst().send("admin", "POST", "/api/v1/nodes/" + name + "/drain", "");
+        if (response.statusCode() != 200) throw new AssertionError("drain refused: " + response.body());
+        for (RunningCarrel node : nodes)
+            await(name + " is draining", () -> "draining".equals(node.nodeStates().get(name)));
+    }
+
     /// Waits until this gateway sees that the node is up and can start the app.
     void awaitApp(String node, String app) throws Exception {
         Await.until(node + " is up and has " + app, () -> {

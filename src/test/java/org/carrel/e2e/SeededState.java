@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.base.json.Json;
@@ -26,10 +27,6 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.feature.homes.service.HomeRecord;
 
 /// Writes the users and homes of a large installation to the disks of three nodes that have not started yet.
-///
-/// No node copies these homes, because the homes are empty and their replicas are not. A node never overwrites
-/// such a replica, and does not recover from it either, because the replica names no lineage and another
-/// sender. Both other nodes have a replica, because the nodes that start first would otherwise create one.
 final class SeededState {
     private static final String WRITER = "0123456789abcdef";
     private static final int FIRST_UID = 70_000;
@@ -62,10 +59,40 @@ final class SeededState {
         return user % 3 + 1;
     }
 
+    /// Spreads empty homes over the nodes.
+    ///
+    /// No node copies these homes, because the homes are empty and their replicas are not. A node never
+    /// overwrites such a replica, and does not recover from it either, because the replica names no lineage and
+    /// another sender. Both other nodes have a replica, because the nodes that start first would otherwise
+    /// create one.
     void writeTo(ThreeMachines machines) throws IOException {
+        writeRecords(machines, SeededState::homeNode);
+        for (int node : ThreeMachines.NUMBERS)
+            for (int user = 0; user < homes; user++) writeCopy(homesOf(machines, node), node, user);
+    }
+
+    interface HomeFiller {
+        void fill(int user, Path home) throws IOException;
+    }
+
+    /// Puts all homes on n1. They have no replicas, so n1 copies them as soon as it has started.
+    void writeWithHomesOnFirstNode(ThreeMachines machines, HomeFiller filler) throws IOException, InterruptedException {
+        writeRecords(machines, _ -> 1);
+        for (int user = 0; user < homes; user++) {
+            Path home = writeHome(homesOf(machines, 1), user);
+            filler.fill(user, home);
+            ThreeMachines.run("chown", "-hR", "--reference=" + home, home);
+        }
+    }
+
+    private static Path homesOf(ThreeMachines machines, int node) {
+        return machines.node(node).state().resolve("n/homes");
+    }
+
+    private void writeRecords(ThreeMachines machines, IntUnaryOperator nodeOfUser) throws IOException {
         List<String> accounts = lines(users, user -> line(account(user).value(), registered(user)));
         List<String> profiles = lines(users, user -> line(account(user).value(), profile(user)));
-        List<String> locations = lines(homes, user -> line(name(user), location(user)));
+        List<String> locations = lines(homes, user -> line(name(user), location(user, nodeOfUser.applyAsInt(user))));
         for (int node : ThreeMachines.NUMBERS) {
             Path state = Files.createDirectories(machines.node(node).state().resolve("n"));
             // Without this file, a state directory with a store would get the defaults of Carrel 0.10.
@@ -75,7 +102,6 @@ final class SeededState {
             store.replace("user-profiles", profiles);
             store.replace("homes", locations);
             Files.write(state.resolve("uids"), lines(homes, user -> name(user) + " " + (FIRST_UID + user)));
-            for (int user = 0; user < homes; user++) writeCopy(state.resolve("homes"), node, user);
         }
     }
 
@@ -101,19 +127,26 @@ final class SeededState {
                 "erased", false);
     }
 
-    private static HomeRecord location(int user) {
-        return new HomeRecord("n" + homeNode(user), 1, account(user).value());
+    private static HomeRecord location(int user, int node) {
+        return new HomeRecord("n" + node, 1, account(user).value());
+    }
+
+    private static Path writeHome(Path directory, int user) throws IOException {
+        Path labels = Files.createDirectories(directory.resolve(".labels"));
+        HomeLabel label = HomeLabel.NONE.with(account(user)).with(Lineage.start(UUID.randomUUID()));
+        Files.writeString(labels.resolve(name(user)), label.text());
+        Path home = Files.createDirectory(directory.resolve(name(user)));
+        giveTo(user, home);
+        return home;
     }
 
     private void writeCopy(Path directory, int node, int user) throws IOException {
-        Path labels = Files.createDirectories(directory.resolve(".labels"));
-        HomeLabel label = HomeLabel.NONE.with(account(user));
         if (node == homeNode(user)) {
-            HomeLabel ofHome = label.with(Lineage.start(UUID.randomUUID()));
-            Files.writeString(labels.resolve(name(user)), ofHome.text());
-            giveTo(user, Files.createDirectory(directory.resolve(name(user))));
+            writeHome(directory, user);
             return;
         }
+        Path labels = Files.createDirectories(directory.resolve(".labels"));
+        HomeLabel label = HomeLabel.NONE.with(account(user));
         String replica = ".replica." + name(user);
         NodeName thirdNode = new NodeName("n" + (1 + 2 + 3 - node - homeNode(user)));
         HomeLabel ofReplica = label.with(new HomeLabel.Transfer(thirdNode, time, time, ""));

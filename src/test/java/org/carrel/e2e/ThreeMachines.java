@@ -77,6 +77,21 @@ public final class ThreeMachines implements AutoCloseable {
         awaitUp();
     }
 
+    /// Starts the cluster so that n1 can choose between both other nodes for the replicas of its homes.
+    void startFirstNodeLast() throws Exception {
+        for (RunningCarrel node : nodes.reversed()) node.startAgain();
+        awaitUp();
+    }
+
+    /// Gives each node room for this many small sessions. Call this method before the nodes start.
+    void setCapacity(int sessions) throws IOException {
+        String capacity = "capacity: {sessions: %d, memory: %dM, cpu: 64}, ".formatted(sessions, sessions * 16 + 1024);
+        for (RunningCarrel node : nodes) {
+            Path settings = node.state().resolve("carrel.yaml");
+            Files.writeString(settings, Files.readString(settings).replace("node: {", "node: {" + capacity));
+        }
+    }
+
     void startAlone(int number) throws Exception {
         Path settings = node(number).state().resolve("carrel.yaml");
         Files.writeString(settings, Files.readString(settings).replaceFirst("cluster: .*", ""));
@@ -85,6 +100,10 @@ public final class ThreeMachines implements AutoCloseable {
 
     public RunningCarrel node(int number) {
         return nodes.get(number - 1);
+    }
+
+    List<RunningCarrel> nodes() {
+        return nodes;
     }
 
     Path home(int number, String user) {
@@ -114,6 +133,38 @@ public final class ThreeMachines implements AutoCloseable {
         for (RunningCarrel node : nodes)
             RunningCarrel.await(
                     "all see each other", () -> node.nodeStates().equals(Map.of("n1", "up", "n2", "up", "n3", "up")));
+    }
+
+    /// Waits until no node counts a session on any node. A node's report lists a session shortly after its end.
+    void awaitIdle() throws Exception {
+        for (RunningCarrel node : nodes)
+            Await.until("all sessions have ended", Duration.ofMinutes(1), () -> node.get("admin", "/api/v1/nodes")
+                    .get("items")
+                    .valueStream()
+                    .allMatch(info -> info.get("sessions").asInt() == 0));
+    }
+
+    /// Waits until this many homes have a replica. A failed copy ends the wait, because a retry is slow.
+    void awaitReplicas(int homes, Duration timeout) throws Exception {
+        Await.until(homes + " homes have a replica", timeout, () -> {
+            TimeUnit.SECONDS.sleep(1);
+            String alerts = node(1).get("admin", "/api/v1/troubles").toString();
+            if (alerts.contains("could not replicate")) throw new AssertionError(alerts);
+            JsonNode all = node(1).get("admin", "/api/v1/homes").path("items");
+            return all.valueStream().filter(it -> !it.path("replicas").isEmpty()).count() == homes;
+        });
+    }
+
+    /// Returns the bytes that the nodes have sent to each other. The ninth number of an interface counts them
+    /// (proc(5)).
+    long sentBytes() throws IOException {
+        long bytes = 0;
+        for (RunningCarrel node : nodes)
+            for (String line : Files.readAllLines(Path.of("/proc/" + node.pid() + "/net/dev"))) {
+                String[] fields = line.strip().split("[:\\s]+", -1);
+                if (fields[0].equals("eth0")) bytes += Long.parseLong(fields[9]);
+            }
+        return bytes;
     }
 
     /// Simulates a power failure. The network is disconnected first, so that peers do not see connections close.

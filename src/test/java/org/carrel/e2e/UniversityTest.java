@@ -59,7 +59,7 @@ class UniversityTest {
         assertThat(STOPS).as("the sessions to stop").isLessThanOrEqualTo(STUDENTS + SESSIONS);
         try (ThreeMachines prepared = new ThreeMachines(0)) {
             machines = prepared;
-            raiseCapacity();
+            machines.setCapacity(SESSIONS + STUDENTS);
             new SeededState(USERS, HOMES, STUDENTS).writeTo(machines);
             System.out.println("| step | seconds | CPU s of the nodes | CPU s of the machine | MB of the nodes |");
             Usage start = new Usage(System.nanoTime(), 0, machineCpuSeconds());
@@ -87,15 +87,6 @@ class UniversityTest {
             // A node that shuts down has too little time to stop hundreds of sessions.
             stop(remaining);
             awaitReady(0);
-        }
-    }
-
-    private void raiseCapacity() throws IOException {
-        int sessions = SESSIONS + STUDENTS;
-        String capacity = "capacity: {sessions: %d, memory: %dM, cpu: 64}, ".formatted(sessions, sessions * 16 + 1024);
-        for (int number : ThreeMachines.NUMBERS) {
-            Path settings = machines.node(number).state().resolve("carrel.yaml");
-            Files.writeString(settings, Files.readString(settings).replace("node: {", "node: {" + capacity));
         }
     }
 
