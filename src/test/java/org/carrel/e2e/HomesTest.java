@@ -33,8 +33,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /// Tests home directories with two Carrel processes started as root. Each node has its own home storage, and each user
-/// has a separate UID. The tests share the nodes, so each test uses the home of a different user. The test that removes
-/// a disk runs last.
+/// has a separate UID. The tests share the nodes, so no test assumes where a home is. The test that removes a
+/// disk runs last.
 @Tag("slow")
 @Needs(Needs.Thing.ROOT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -176,6 +176,24 @@ class HomesTest {
 
     @Test
     @Order(3)
+    @Needs(Needs.Thing.RSYNC)
+    void a_start_moves_the_home_away_from_a_drained_node() throws Exception {
+        AssignmentScenarioTest.upload(first, "ben", ".cache/index", "not in any replica");
+        String drained = home(first, "ben").path("node").asText();
+        RunningCarrel other = drained.equals("n1") ? second : first;
+        RunningCarrel.drain(running, drained);
+        try {
+            QueuedStart start = QueuedStart.request(first, "ben", "desk");
+            assertThat(start.node()).isNotEqualTo(drained);
+            first.awaitState("ben", start.id(), "ready");
+            assertThat(other.state().resolve("n/homes/ben/.cache/index")).hasContent("not in any replica");
+        } finally {
+            first.send("admin", "POST", "/api/v1/nodes/" + drained + "/undrain", "");
+        }
+    }
+
+    @Test
+    @Order(4)
     @Needs(Needs.Thing.RSYNC)
     void a_home_that_is_missing_after_a_restart_is_recovered_before_the_next_session() throws Exception {
         JsonNode one = first.start("admin", "desk", "one");
