@@ -67,7 +67,8 @@ class BalanceTest {
             new SeededState(STUDENTS, STUDENTS, 0).writeWithHomesOnFirstNode(machines, BalanceTest::writeFiles);
             machines.startFirstNodeLast();
             machines.awaitReplicas(STUDENTS, TIMEOUT);
-            for (int student = 0; student < STUDENTS; student++) gateway(student).token(SeededState.name(student));
+            for (int student = 0; student < STUDENTS; student++)
+                gateway(student).token(SeededState.name(student));
 
             System.out.println("| room | visit | sessions | fullest / mean | queued | moves | seconds until placed"
                     + " | seconds until ready |");
@@ -114,20 +115,29 @@ class BalanceTest {
         Duration placed = Duration.between(start, Instant.now());
         Map<String, Integer> sessions = new TreeMap<>();
         for (int student = 0; student < STUDENTS; student++) {
-            gateway(student).awaitState(SeededState.name(student), starts.get(student).id(), "ready");
+            gateway(student)
+                    .awaitState(SeededState.name(student), starts.get(student).id(), "ready");
             sessions.merge(starts.get(student).node(), 1, Integer::sum);
         }
         Duration ready = Duration.between(start, Instant.now());
         for (int student = 0; student < STUDENTS; student++)
             gateway(student)
-                    .send(SeededState.name(student), "DELETE", "/api/v1/sessions/" + starts.get(student).id(), "");
+                    .send(
+                            SeededState.name(student),
+                            "DELETE",
+                            "/api/v1/sessions/" + starts.get(student).id(),
+                            "");
         machines.awaitIdle();
 
         Map<String, String> after = homeNodes();
         Visit visit = new Visit(
                 sessions,
-                starts.stream().filter(it -> it.waits().contains(QueuedStart.IN_LINE)).count(),
-                before.keySet().stream().filter(user -> !before.get(user).equals(after.get(user))).count());
+                starts.stream()
+                        .filter(it -> it.waits().contains(QueuedStart.IN_LINE))
+                        .count(),
+                before.keySet().stream()
+                        .filter(user -> !before.get(user).equals(after.get(user)))
+                        .count());
         System.out.printf(
                 Locale.ROOT,
                 "| %d | %s | %s | %.2f | %d | %d | %.1f | %.1f |%n",
@@ -176,7 +186,9 @@ class BalanceTest {
                     .body();
             System.out.println("with an unreadable file on a drained node: " + response);
             JsonNode json = gateway.json(response);
-            assertThat(json.has("ticket")).as("the student has to wait: %s", response).isTrue();
+            assertThat(json.has("ticket"))
+                    .as("the student has to wait: %s", response)
+                    .isTrue();
             ticket[0] = ",\"ticket\":" + json.get("ticket");
             return response.contains(UNREADABLE);
         });

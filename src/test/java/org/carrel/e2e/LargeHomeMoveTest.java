@@ -74,7 +74,9 @@ class LargeHomeMoveTest {
                     .as("the bytes that the move has counted")
                     .isPositive()
                     .isLessThan(HOME_BYTES / 100);
-            softly.assertThat(moved.sentBytes()).as("the bytes between the nodes").isLessThan(HOME_BYTES / 100);
+            softly.assertThat(moved.sentBytes())
+                    .as("the bytes between the nodes")
+                    .isLessThan(HOME_BYTES / 100);
             softly.assertThat(moved.took().minus(plain.took()))
                     .as("the time that the move adds")
                     .isLessThanOrEqualTo(MAX_DELAY);
@@ -86,7 +88,8 @@ class LargeHomeMoveTest {
 
     private static void writeFiles(Path home) throws IOException {
         for (int file = 0; file < FILES; file++) {
-            if (file % FILES_PER_FOLDER == 0) Files.createDirectory(path(home, file).getParent());
+            if (file % FILES_PER_FOLDER == 0)
+                Files.createDirectory(path(home, file).getParent());
             Files.write(path(home, file), content(file));
         }
         Files.writeString(home.resolve(NOTES), DRAFT);

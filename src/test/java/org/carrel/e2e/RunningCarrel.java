@@ -365,7 +365,9 @@ public final class RunningCarrel implements AutoCloseable {
         HttpResponse<String> response = nodes.getFirst().send("admin", "POST", "/api/v1/nodes/" + name + "/drain", "");
         if (response.statusCode() != 200) throw new AssertionError("drain refused: " + response.body());
         for (RunningCarrel node : nodes)
-            await(name + " is draining", () -> "draining".equals(node.nodeStates().get(name)));
+            await(
+                    name + " is draining",
+                    () -> "draining".equals(node.nodeStates().get(name)));
     }
 
     /// Waits until this gateway sees that the node is up and can start the app.

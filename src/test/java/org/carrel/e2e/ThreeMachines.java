@@ -138,10 +138,13 @@ public final class ThreeMachines implements AutoCloseable {
     /// Waits until no node counts a session on any node. A node's report lists a session shortly after its end.
     void awaitIdle() throws Exception {
         for (RunningCarrel node : nodes)
-            Await.until("all sessions have ended", Duration.ofMinutes(1), () -> node.get("admin", "/api/v1/nodes")
-                    .get("items")
-                    .valueStream()
-                    .allMatch(info -> info.get("sessions").asInt() == 0));
+            Await.until(
+                    "all sessions have ended",
+                    Duration.ofMinutes(1),
+                    () -> node.get("admin", "/api/v1/nodes")
+                            .get("items")
+                            .valueStream()
+                            .allMatch(info -> info.get("sessions").asInt() == 0));
     }
 
     /// Waits until this many homes have a replica. A failed copy ends the wait, because a retry is slow.
@@ -151,7 +154,10 @@ public final class ThreeMachines implements AutoCloseable {
             String alerts = node(1).get("admin", "/api/v1/troubles").toString();
             if (alerts.contains("could not replicate")) throw new AssertionError(alerts);
             JsonNode all = node(1).get("admin", "/api/v1/homes").path("items");
-            return all.valueStream().filter(it -> !it.path("replicas").isEmpty()).count() == homes;
+            return all.valueStream()
+                            .filter(it -> !it.path("replicas").isEmpty())
+                            .count()
+                    == homes;
         });
     }
 

@@ -165,7 +165,8 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
             Path former = formerReplica(listedTime(replicaTime, snapshots()));
             Directories.create(root.resolve(FORMER), separateUids);
             // As a link, the mark expires with the snapshot.
-            Files.createSymbolicLink(Path.of(former + OUTDATED), root.resolve(FORMER).relativize(former));
+            Files.createSymbolicLink(
+                    Path.of(former + OUTDATED), root.resolve(FORMER).relativize(former));
         } catch (IOException _) {
             // A full disk must not stop the update. The version is still listed, with a later time.
         }

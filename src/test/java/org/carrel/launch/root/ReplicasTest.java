@@ -513,7 +513,8 @@ class ReplicasTest {
     void only_a_replica_that_has_missed_a_generation_is_marked_as_outdated() throws Exception {
         Files.writeString(home.resolve("note"), "dear");
         Lineage first = Lineage.start(UUID.randomUUID()).next("a");
-        List<Lineage> sent = List.of(first, first.next("a"), first.next("a").next("b").next("b"));
+        List<Lineage> sent =
+                List.of(first, first.next("a"), first.next("a").next("b").next("b"));
         for (int i = 0; i < sent.size(); i++) {
             HomeLabel label = HomeLabel.NONE
                     .with(sent.get(i))

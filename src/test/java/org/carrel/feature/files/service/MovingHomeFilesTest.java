@@ -44,8 +44,7 @@ class MovingHomeFilesTest {
                 throw new HomeGuard.Moving(new NodeName("n2"), "moved");
             };
 
-            assertThatThrownBy(
-                            () -> fixture.files().describe(fixture.account("ada"), HomePath.ROOT, FileSource.HOME))
+            assertThatThrownBy(() -> fixture.files().describe(fixture.account("ada"), HomePath.ROOT, FileSource.HOME))
                     .isInstanceOf(FileFailure.class)
                     .hasMessageContaining("on n2, which is not responding");
         }
