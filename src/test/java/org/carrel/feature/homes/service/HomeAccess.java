@@ -2,6 +2,7 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.carrel.auth.identity.Accounts;
@@ -12,9 +13,14 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.HomeAdditions;
+import org.carrel.feature.homes.model.MoveDecision;
+import org.carrel.feature.homes.model.MoveLedger;
+import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.carrel.launch.storage.StoredCopies;
 
@@ -33,6 +39,7 @@ public final class HomeAccess {
     };
 
     public final HomeRegistry registry;
+    public final MoveLedger ledger = new MoveLedger();
 
     private final StoredCopies copies;
     private final LocalHomes homes;
@@ -71,6 +78,32 @@ public final class HomeAccess {
 
     public void replaceDirectory(Owner user, Installation installation) throws IOException, InterruptedException {
         homes.replaceDirectory(user, copies, installation::run);
+    }
+
+    public void close(Owner user) throws InterruptedException {
+        homes.close(user, Message.EMPTY);
+    }
+
+    public void reopen(Owner user) {
+        homes.reopen(user);
+    }
+
+    public boolean isClosed(Owner user) {
+        return homes.isChanging(user);
+    }
+
+    public Entry handOver(Owner user, Entry current, NodeName to) throws IOException {
+        return registry.handOver(user, current, to);
+    }
+
+    public void recordMove(Owner user, Entry location, MoveReason reason) throws IOException {
+        HomeService.Move move = new HomeService.Move(
+                user, Optional.empty(), location.node(), HomeService.Move.State.DONE, 0, "", Instant.EPOCH);
+        registry.history().record(move, reason, location.version(), 0);
+    }
+
+    public Optional<MoveDecision.LastMove> lastMove(Owner user, NodeName home) {
+        return registry.history().lastMove(user, home);
     }
 
     public Ownership ownershipOf(StoredCopy copy) {

@@ -13,10 +13,12 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.model.HomeCheck;
 import org.carrel.feature.homes.model.HomeCheck.Verdict;
+import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.feature.homes.model.ReplicaHolders;
 import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.carrel.tools.simulator.state.HomeDisk.Directory;
@@ -39,6 +41,7 @@ final class HomeTransfers {
                 node.homes.registry.all().entries().keySet().stream().sorted().toList();
         for (Owner user : users)
             attempt(() -> {
+                if (node.homes.isClosed(user)) return;
                 if (node.homes.registry.isHere(user) && check(node, user) instanceof Verdict.Good) send(node, user);
                 if (node.homes.registry.isHere(user)) retireReplicaBesideHome(node, user);
             });
@@ -107,15 +110,30 @@ final class HomeTransfers {
                 .findFirst()
                 .or(() -> chooseHolder(node, user));
         HomeLabel label = advance(node, home);
-        if (holder.isEmpty()) return;
-        StateSimulationNode to = holder.get();
-        if (!to.homes.owns(user, label) || !isHomeOn(node, to, user) || !makeRoom(to, user, label)) return;
+        if (holder.isPresent()) copy(node, holder.get(), user, label);
+    }
+
+    /// @return false if the receiver refuses the replica
+    boolean copy(StateSimulationNode node, StateSimulationNode to, Owner user, HomeLabel label) throws IOException {
+        if (!to.homes.owns(user, label) || !isHomeOn(node, to, user) || !makeRoom(to, user, label)) return false;
         Transfer transfer = new Transfer(node.name, to.clock.instant(), to.clock.instant(), "");
         Set<Integer> files = node.homeDisk.home(user).files();
         to.homeDisk.write(
                 to.homeDisk.find(user, Kind.REPLICA),
                 new Directory(label.with(to.registry.idOf((UserId) user)).with(transfer), files));
         cluster.log(node, "replicates the home of " + user + " to " + to + ": " + HomesSimulation.sorted(files));
+        return true;
+    }
+
+    /// Makes the directory of a home that has moved away its replica. After a failure, the caretaker returns it.
+    void demote(StateSimulationNode node, UserId user, StateSimulationNode newHome) throws IOException {
+        StoredCopy former = node.homeDisk.find(user, Kind.HOME);
+        if (!former.exists() || node.isFull() || !node.homes.owns(user, former.label())) return;
+        if (!makeRoom(node, user, former.label())) return;
+        Transfer transfer = new Transfer(newHome.name, node.clock.instant(), node.clock.instant(), "");
+        HomeLabel label = former.label().with(node.registry.idOf(user)).with(transfer);
+        node.homeDisk.write(node.homeDisk.find(user, Kind.REPLICA), node.homeDisk.read(former).with(label));
+        node.homeDisk.write(former, Directory.NONE);
     }
 
     private Optional<StateSimulationNode> chooseHolder(StateSimulationNode node, Owner user) {
@@ -126,7 +144,7 @@ final class HomeTransfers {
         return ReplicaHolders.choose(user, candidates).map(cluster::node);
     }
 
-    private HomeLabel advance(StateSimulationNode node, StoredCopy home) throws IOException {
+    HomeLabel advance(StateSimulationNode node, StoredCopy home) throws IOException {
         String writer = node.run + "."
                 + node.homes.registry.entry(home.user()).orElseThrow().version();
         Lineage lineage = home.label().lineage().orElseGet(this::newLineage);
@@ -179,6 +197,7 @@ final class HomeTransfers {
         Directory target = to.homeDisk.home(user);
         if (!to.homes.owns(user, held.label().with(node.registry.idOf(user)))
                 || !to.homes.registry.isHere(user)
+                || to.homes.isClosed(user)
                 || !to.homes.owns(user, target.label())
                 || !target.exists()) return;
         Set<Integer> files = node.homeDisk.read(held).files();
@@ -199,6 +218,7 @@ final class HomeTransfers {
             to.homes.replaceDirectory(user, () -> to.homeDisk.install(user, new Directory(label, Set.of())));
         } else {
             if (from.partition != to.partition || !from.homes.registry.isHere(user)) return;
+            if (from.homes.isClosed(user)) return;
             Verdict verdict = check(from, user);
             if (!(verdict instanceof Verdict.Good || verdict instanceof Verdict.DoNotReplicate)) return;
             to.homes.replaceDirectory(user, () -> to.homeDisk.install(user, from.homeDisk.home(user)));
@@ -206,6 +226,8 @@ final class HomeTransfers {
             if (!from.homes.registry.isHere(user) && !from.isFull())
                 from.homeDisk.write(from.homeDisk.find(user, Kind.HOME), Directory.NONE);
         }
+        Optional<HomeLocations.Entry> location = to.homes.registry.entry(user);
+        if (location.isPresent()) to.homes.recordMove(user, location.get(), MoveReason.MANUAL);
         cluster.log(to, "takes the home of " + user + " from " + from + (withFiles ? "" : " without files"));
     }
 

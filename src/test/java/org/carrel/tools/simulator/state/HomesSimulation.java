@@ -27,16 +27,19 @@ import org.carrel.tools.simulator.state.UsersSimulation.User;
 final class HomesSimulation implements SimulatedFeature {
     private static final int ROUNDS_TO_SETTLE = 5;
 
+    final HomeMoves moves;
+
     private final StateSimulationCluster cluster;
     private final UsersSimulation users;
     private final HomeTransfers transfers;
     private final Map<Integer, Person> authors = new HashMap<>();
     private Set<Integer> surviving = new HashSet<>();
 
-    HomesSimulation(StateSimulationCluster cluster, UsersSimulation users) {
+    HomesSimulation(StateSimulationCluster cluster, UsersSimulation users, long seed) {
         this.cluster = cluster;
         this.users = users;
         this.transfers = new HomeTransfers(cluster);
+        this.moves = new HomeMoves(cluster, transfers, seed);
     }
 
     @Override
@@ -55,6 +58,7 @@ final class HomesSimulation implements SimulatedFeature {
         } catch (IOException refusal) {
             cluster.log(node, "refuses: " + refusal.getMessage());
         }
+        moves.act(node, name);
     }
 
     /// Simulates a short session that writes one file, following the same steps as `LocalHomes` and
@@ -62,6 +66,7 @@ final class HomesSimulation implements SimulatedFeature {
     private void work(StateSimulationNode node, User user) throws IOException, InterruptedException {
         UserId name = user.name();
         transfers.refreshLocations(node);
+        if (node.homes.isClosed(name)) return;
         if (node.homes.registry.of(name).isPresent()) {
             if (!node.homes.registry.isHere(name)) return;
             Verdict verdict = transfers.check(node, name);
@@ -79,6 +84,7 @@ final class HomesSimulation implements SimulatedFeature {
                     users.wasEverHandedOver(authors.get(file), user.person()),
                     NOTHING_INHERITED,
                     () -> user + " finds file " + file + " of " + authors.get(file) + " on " + node);
+        moves.checkWriter(node, name);
         int file = cluster.nextNumber();
         node.homeDisk.addToHome(name, Set.of(file));
         cluster.log(node, "stores file " + file + " of " + user);
@@ -118,6 +124,7 @@ final class HomesSimulation implements SimulatedFeature {
 
     /// Lets every user work again in the healed cluster. Each surviving file must then be in its owner's home.
     void settle() throws IOException, InterruptedException {
+        moves.abandon();
         if (surviving.isEmpty() || !cluster.nodes.stream().allMatch(cluster::canConverge)) return;
         StateSimulationNode first = cluster.nodes.getFirst();
         for (int round = 0; round < ROUNDS_TO_SETTLE; round++) {

@@ -14,6 +14,10 @@ final class StateInvariantViolation extends RuntimeException {
         /// Two users never share a name, two apps never share an address, and administrators are alerted to a
         /// conflict.
         CONFLICTS_RESOLVED,
+        /// A node that has given a home to another node does not write to it any more.
+        ONE_WRITER,
+        /// Load does not move a home that has only just arrived.
+        MINIMUM_STAY,
         /// A node that is only an agent changes no user and receives no credential.
         AGENTS_LIMITED,
         /// After the last fault, all nodes reach the same state.

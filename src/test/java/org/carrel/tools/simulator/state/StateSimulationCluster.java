@@ -30,8 +30,9 @@ import org.carrel.tools.simulator.state.StateReferenceModel.Carrier;
 /// fourth seed, n3 has only the agent role.
 final class StateSimulationCluster {
     // The model defines the record types that agents may read and write independently of the production code.
-    private static final Set<String> AGENTS_READ = Set.of("users", "hand-overs", "published-apps", "courses", "homes");
-    private static final Set<String> AGENTS_WRITE = Set.of("homes");
+    private static final Set<String> AGENTS_READ =
+            Set.of("users", "hand-overs", "published-apps", "courses", "homes", "home-moves");
+    private static final Set<String> AGENTS_WRITE = Set.of("homes", "home-moves");
     private static final int MAX_ROUNDS = 10;
 
     final SplittableRandom random;

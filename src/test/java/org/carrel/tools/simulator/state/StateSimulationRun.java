@@ -27,7 +27,7 @@ final class StateSimulationRun {
     StateSimulationRun(long seed, Path keyDirectory, Consumer<String> log) throws IOException, InterruptedException {
         cluster = new StateSimulationCluster(seed, keyDirectory, log);
         users = new UsersSimulation(cluster);
-        homes = new HomesSimulation(cluster, users);
+        homes = new HomesSimulation(cluster, users, seed);
         backups = new BackupSimulation(cluster);
         SimulatedFeature credentials = new CredentialsSimulation(cluster, users);
         SimulatedFeature apps = new AppsSimulation(cluster, users);
@@ -99,12 +99,17 @@ final class StateSimulationRun {
                 cluster.log(node, "crashes and restarts");
                 cluster.start(node, node.image());
             }
-            case 19, 20 -> cluster.replaceDisk(node);
-            case 21, 22, 23 -> backups.restore(node);
-            case 24 -> backups.restoreAllOnto(node);
+            case 19, 20 -> replaceState(() -> cluster.replaceDisk(node));
+            case 21, 22, 23 -> replaceState(() -> backups.restore(node));
+            case 24 -> replaceState(() -> backups.restoreAllOnto(node));
             default -> backups.take(node);
         }
         homes.acceptLosses();
+    }
+
+    private void replaceState(StateSimulationNode.Action fault) throws IOException, InterruptedException {
+        fault.run();
+        homes.moves.forgetHandOvers();
     }
 
     private void check(StateSimulationNode node) {
