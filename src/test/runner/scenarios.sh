@@ -118,8 +118,8 @@ scenario_machine_faults() { junit MachineFaultsTest ${small:+rounds=1 seconds=15
 # Work at random on three nodes under every fault for 30 minutes. seed=NUMBER repeats a run; planted=all plants bugs.
 scenario_random_faults() {
     case $parameters in
-    *' -Dcarrel.planted='*) with_each_planted_bug junit RandomFaultsTest minutes=0 actions=5 ;;
-    *) junit RandomFaultsTest "minutes=$(size 30 0)" "actions=$(size 30 10)" ;;
+    *' -Dcarrel.planted='*) with_each_planted_bug junit RandomFaultsTest minutes=0 actions=5 moves=5 ;;
+    *) junit RandomFaultsTest "minutes=$(size 30 0)" "actions=$(size 30 10)" "moves=$(size 15 3)" ;;
     esac
 }
 

@@ -207,11 +207,11 @@ public final class RunningCarrel implements AutoCloseable {
         scheme = "https";
     }
 
-    Path output() {
+    public Path output() {
         return state.resolve("output");
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 

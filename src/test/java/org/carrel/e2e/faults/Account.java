@@ -38,7 +38,7 @@ final class Account {
     /// Whether an action in this round may also sign out a browser that signs in on the other side of a partition.
     boolean mayBeSignedOut;
 
-    /// Whether this round has asked to move the home or to switch to its replica.
+    /// Whether this round may have moved the home or switched to its replica.
     boolean isRelocated;
     /// Whether `end-term` or a hand-over has taken the files of the removed user.
     boolean isClearedOut;

@@ -49,6 +49,7 @@ enum Action {
     RESTORE_FILE(2, (it, at) -> it.homes.restoreFile(at), "restoreFile"),
     LIST_VERSIONS(4, (it, at) -> it.homes.listVersions(at)),
     MOVE_HOME(2, (it, at) -> it.homes.moveHome(at, it.anyGateway()), "moveHome"),
+    MOVE_HOME_BY_DRAIN(3, (it, at) -> it.drains.workOnDrainedNode(at), "drainNode", "undrainNode"),
     FAIL_OVER(8, (it, at) -> it.homes.failOver(at, it.pick.user(at)), "restoreHome"),
     UPLOAD_FOLDER(4, (it, at) -> it.folders.upload(at), "uploadFolder"),
     WRITE_IN_FOLDER(2, (it, at) -> it.folders.write(at)),

@@ -29,6 +29,7 @@ final class Cluster implements AutoCloseable {
     static final String OBSERVER = "ada";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final List<String> RESPONDING = List.of("up", "draining");
     private static final int SMTP_PORT = 2525;
     static final String MAIL_SETTINGS = "mail: {server: 'smtp://127.0.0.1:" + SMTP_PORT + "', from: c@lab.example}\n";
     private static final int DISK_MEGABYTES = 2048;
@@ -38,7 +39,7 @@ final class Cluster implements AutoCloseable {
     final Path directory;
 
     private final List<String> ownSettings = new ArrayList<>();
-    private final ThreeMachines machines = new ThreeMachines(0);
+    private final ThreeMachines machines = new ThreeMachines(1);
     private final List<SmtpServer> mailServers = new ArrayList<>();
     private final List<LoopDisk> disks = new ArrayList<>();
 
@@ -119,12 +120,17 @@ final class Cluster implements AutoCloseable {
     }
 
     void isolate(Gateway node) throws Exception {
+        disconnect(node);
+        awaitMissed(node);
+        for (Gateway other : allBut(node)) awaitState(node, other, false);
+    }
+
+    /// Works like `isolate`, but does not wait until the nodes have noticed.
+    void disconnect(Gateway node) throws Exception {
         for (Gateway other : allBut(node)) {
             machines.lan.dropPackets(node.number(), other.number(), 1);
             machines.lan.dropPackets(other.number(), node.number(), 1);
         }
-        awaitMissed(node);
-        for (Gateway other : allBut(node)) awaitState(node, other, false);
     }
 
     void reconnect() throws Exception {
@@ -195,7 +201,7 @@ final class Cluster implements AutoCloseable {
     private static void awaitState(Gateway observer, Gateway node, boolean up) throws Exception {
         Await.until(observer + " sees " + node + (up ? " up" : " down"), TIMEOUT, () -> {
             try {
-                return observer.stateOf(node).filter("up"::equals).isPresent() == up;
+                return observer.stateOf(node).filter(RESPONDING::contains).isPresent() == up;
             } catch (Refused | IOException notReadyYet) {
                 return false;
             }

@@ -15,6 +15,7 @@ import org.carrel.e2e.faults.Gateway.Refused;
 final class Folders {
     static final String READ_ONLY = "datasets";
     static final String WRITABLE = "workbench";
+    static final String WRITABLE_NODE = "n2";
     static final String READ_COMMAND = "cat $CARREL_GROUP_FOLDERS/" + READ_ONLY + "/data";
     private static final String WRITABLE_PATH = "$CARREL_GROUP_FOLDERS/" + WRITABLE;
 

@@ -32,8 +32,13 @@ final class Homes {
 
     /// Some sessions are left running.
     String writeFile(Gateway at, Account user) throws Exception {
-        if (isUnreachable(at, user)) Log.line("%s: %s", at, switchToReplica(at, user));
+        JsonNode home = homeOf(at, user);
+        if (isUnreachable(home)) Log.line("%s: %s", at, switchToReplica(at, user));
+        // Any start can move the home, even a start that is refused.
+        boolean wasRelocated = user.isRelocated;
+        user.isRelocated = true;
         AppSession session = AppSession.open(at, user.tokenAt(at).orElseThrow(), model.notesApp);
+        user.isRelocated = wasRelocated || !session.node().equals(home.path("node").asText());
         String file = newFile(user);
         session.write(".", file);
         user.files.put(file, file);
@@ -152,12 +157,16 @@ final class Homes {
     }
 
     String failOver(Gateway at, Account user) throws Exception {
-        Picker.onlyIf(isUnreachable(at, user));
+        Picker.onlyIf(isUnreachable(homeOf(at, user)));
         return switchToReplica(at, user);
     }
 
-    private static boolean isUnreachable(Gateway at, Account user) throws Exception {
-        return at.get(user, "homes/" + user.name).require().json().has("silentSince");
+    static JsonNode homeOf(Gateway at, Account user) throws Exception {
+        return at.get(user, "homes/" + user.name).require().json();
+    }
+
+    private static boolean isUnreachable(JsonNode home) {
+        return home.has("silentSince");
     }
 
     static String switchToReplica(Gateway at, Account user) throws Exception {

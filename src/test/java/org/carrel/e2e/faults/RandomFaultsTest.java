@@ -27,8 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// - `minutes`: the duration. The run continues until every fault has struck once.
 /// - `actions`: the number of random actions at each gateway during a fault.
+/// - `moves`: the number of automatic moves that are interrupted at the start. 15 moves meet every phase with every
+///   strike. Use 0 for a version without automatic moves.
 /// - `seed`: repeats the faults of an earlier run, and its actions as long as the nodes give the same responses.
-/// - `faults`: some of the faults, such as `PARTITION,FULL_DISK`.
+/// - `faults`: some of the faults, such as `PARTITION,FULL_DISK`. `MOVES` stands for the interrupted moves, so
+///   `faults=MOVES moves=5` is a short trial of those alone.
 /// - `from`: a built checkout of another version to test, 0.10.0 or later.
 /// - `sleep`: `false` for a version without sleeping sessions, or for a machine that cannot turn on swap.
 /// - `timeout`: the seconds that the nodes get to reach the right state.
@@ -38,6 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.FAKETIME, Thing.PERL, Thing.RSYNC, Thing.LOOP_DEVICE, Thing.PYTHON})
 class RandomFaultsTest {
     private static final long SWAP_BYTES = 1L << 30;
+    private static final String MOVES = "MOVES";
+    private static final String SELECTED = System.getProperty("carrel.faults", "");
 
     private final long seed = Long.getLong("carrel.seed", System.currentTimeMillis());
     /// Chooses the faults. The actions have their own generator, because their choices depend on the responses.
@@ -71,6 +76,10 @@ class RandomFaultsTest {
 
     private void play(Cluster cluster, Scenario scenario, Duration duration) throws Exception {
         Instant end = Instant.now().plus(duration);
+        int moves = Integer.getInteger("carrel.moves", 15);
+        if (moves > 0 && (SELECTED.isEmpty() || SELECTED.contains(MOVES)))
+            new InterruptedMoves(cluster, scenario).play(moves);
+        if (faults.isEmpty()) return;
         scenario.populate();
         List<Fault> due = new ArrayList<>();
         while (scenario.model.round < faults.size() || Instant.now().isBefore(end)) {
@@ -91,9 +100,11 @@ class RandomFaultsTest {
     }
 
     private static List<Fault> selectedFaults() {
-        String selected = System.getProperty("carrel.faults", "");
-        return selected.isEmpty()
+        return SELECTED.isEmpty()
                 ? List.of(Fault.values())
-                : Stream.of(selected.split(",")).map(Fault::valueOf).toList();
+                : Stream.of(SELECTED.split(","))
+                        .filter(name -> !name.equals(MOVES))
+                        .map(Fault::valueOf)
+                        .toList();
     }
 }

@@ -62,7 +62,7 @@ final class Resident {
     /// Writes files without flushing them, as most programs do, and returns as soon as the replica has some.
     /// The newest of those is probably not on the home's disk yet, but it must survive.
     String writeUntilReplicated(Gateway at) throws Exception {
-        AppSession session = open(at, AWAKE_APP);
+        AppSession session = openOn(at, AWAKE_APP);
         List<String> written = new ArrayList<>();
         Instant deadline = Instant.now().plus(TRANSFER_TIMEOUT);
         while (written.isEmpty() || !isInReplica(at, written.getFirst())) {
@@ -86,7 +86,7 @@ final class Resident {
     }
 
     String startSession(Gateway at) throws Exception {
-        AppSession session = open(at, SLEEPING_APP);
+        AppSession session = openOn(at, SLEEPING_APP);
         write(session);
         oldSession = Optional.of(session);
         return "started the session %s of %s on %s".formatted(session.id(), user, session.node());
@@ -130,6 +130,11 @@ final class Resident {
 
     private AppSession open(Gateway at, String app) throws Exception {
         return AppSession.open(at, user.validToken().orElseThrow(), app);
+    }
+
+    /// Naming the node keeps the home from moving to a node that is less busy.
+    private AppSession openOn(Gateway home, String app) throws Exception {
+        return AppSession.open(home, user.validToken().orElseThrow(), Map.of("app", app, "node", home.toString()));
     }
 
     private void write(AppSession session) throws Exception {

@@ -37,6 +37,7 @@ final class Scenario {
     final Jobs jobs;
     final Departures departures;
     final Homes homes;
+    final Drains drains;
     final SlowUploads uploads;
     final Folders folders;
     final Apps apps;
@@ -65,6 +66,7 @@ final class Scenario {
         jobs = new Jobs(cluster, model, pick);
         departures = new Departures(cluster, model, pick);
         homes = new Homes(model, pick);
+        drains = new Drains(cluster, pick, checks, homes);
         resident = new Resident(cluster, model, homes);
         uploads = new SlowUploads(homes);
         folders = new Folders(cluster, model);

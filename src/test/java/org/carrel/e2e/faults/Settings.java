@@ -46,8 +46,8 @@ final class Settings {
                     limits: {body-silence: 10m}
                     folders:
                       %s: {groups: [%3$s]}
-                      %s: {groups: [%3$s], writable: true, node: n2}
-                    """.formatted(Folders.READ_ONLY, Folders.WRITABLE, Account.TEAM);
+                      %s: {groups: [%3$s], writable: true, node: %4$s}
+                    """.formatted(Folders.READ_ONLY, Folders.WRITABLE, Account.TEAM, Folders.WRITABLE_NODE);
         }
     }
 
