@@ -3,6 +3,7 @@ package org.carrel.session;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.placement.HomeLocation;
+import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
@@ -18,6 +19,12 @@ public interface Homes {
     /// @param expectedWait how long the request would probably wait for room on the home node
     default Advice advise(PlacementRequest request, Duration expectedWait) throws InterruptedException {
         return Advice.STAY;
+    }
+
+    /// Predicts whether the request's home would move to another node if its own node could not take the session.
+    /// The prediction assumes that nothing uses the home. This method does not block.
+    default boolean mayMove(PlacementRequest request, KnownNodes nodes) {
+        return false;
     }
 
     sealed interface Advice {

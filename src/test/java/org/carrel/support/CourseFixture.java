@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,9 @@ public final class CourseFixture {
     public final List<KnownNode> nodes = new ArrayList<>();
     public final List<Principal> people = new ArrayList<>();
     public final Map<Owner, NodeName> homes = new HashMap<>();
+    /// The users whose homes can move to another node.
+    public final Set<Owner> movable = new HashSet<>();
+
     public final TestClock clock = new TestClock();
     public final Courses courses;
     private final AppCatalog catalog;
@@ -47,6 +51,7 @@ public final class CourseFixture {
                 (_, _) -> false,
                 () -> new KnownNodes(nodes),
                 key -> new HomeLocation.Local(Optional.ofNullable(homes.get(key.owner()))),
+                (request, _) -> movable.contains(request.homeOwner()),
                 List::of,
                 () -> true,
                 clock);

@@ -182,7 +182,7 @@ public final class CourseCapacityForecaster {
     /// Simulates placing the course's sessions and returns those that do not fit. The concurrent courses get their
     /// capacity first. If two courses do not fit together, each course's forecast thus shows the shortage.
     private Unplaced simulate(Course course, List<Course> concurrent, List<Remaining> staying) {
-        TrialPlacement trial = new TrialPlacement(nodes, staying);
+        TrialPlacement trial = new TrialPlacement(nodes, staying, this::homeMayMove);
         List<Course> together = together(concurrent, course);
         for (Course other : concurrent) place(other, together, trial);
         return place(course, together, trial);
@@ -192,15 +192,35 @@ public final class CourseCapacityForecaster {
         List<App> apps = courses.apps(course).stream()
                 .map(app -> Course.applyReservation(app, together).withSelection(Selection.NONE))
                 .toList();
-        List<Principal> members = members(course);
+        List<Owner> participants = participants(course, apps);
         List<PlacementRequest> lacking = new ArrayList<>();
         int placed = 0;
         for (int i = 0; i < course.people(); i++) {
-            Owner person = i < members.size() ? members.get(i).user() : Owner.Unnamed.ANYBODY;
+            Owner person = participants.get(i);
             if (trial.place(sessions(apps, person, placed))) placed++;
             else lacking.addAll(sessions(apps, person, i));
         }
+        // A home that can move is not the reason why its session has no place.
+        lacking.replaceAll(it -> homeMayMove(it) ? it.with(HomeLocation.SHARED) : it);
         return new Unplaced(course.people() - placed, lacking);
+    }
+
+    /// Returns one user for each expected participant. The users whose homes can move come last, so that they leave
+    /// the room on a home node to the users who can work nowhere else.
+    private List<Owner> participants(Course course, List<App> apps) {
+        List<Principal> members = members(course);
+        List<Owner> first = new ArrayList<>();
+        List<Owner> last = new ArrayList<>();
+        for (int i = 0; i < course.people(); i++) {
+            Owner person = i < members.size() ? members.get(i).user() : Owner.Unnamed.ANYBODY;
+            if (sessions(apps, person, 0).stream().anyMatch(this::homeMayMove)) last.add(person);
+            else first.add(person);
+        }
+        return Stream.concat(first.stream(), last.stream()).toList();
+    }
+
+    private boolean homeMayMove(PlacementRequest request) {
+        return courses.homeMayMove().test(request, nodes);
     }
 
     /// Returns the new sessions that one participant needs. A free seat in a shared session needs no new session.

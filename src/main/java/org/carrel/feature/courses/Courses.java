@@ -19,6 +19,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.KnownNodes;
+import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
@@ -31,6 +32,7 @@ import org.carrel.feature.courses.model.Schedule;
 /// @param startsEarly tests whether an app can be started for a student who has not asked for it
 /// @param people all users who can sign in, sorted by name
 /// @param isStudent tests whether a user has joined a course as a student
+/// @param homeMayMove tests whether a session's home directory would move to a node with room
 /// @param queued the sessions that are queued for capacity at this gateway
 /// @param isReplicated whether this node's courses are replicated to other nodes
 public record Courses(
@@ -42,6 +44,7 @@ public record Courses(
         BiPredicate<Course, Owner> isStudent,
         Supplier<KnownNodes> nodes,
         Function<SessionKey, HomeLocation> homes,
+        BiPredicate<PlacementRequest, KnownNodes> homeMayMove,
         Supplier<List<SessionKey>> queued,
         BooleanSupplier isReplicated,
         InstantSource time) {

@@ -88,6 +88,7 @@ public final class CoursesFeature implements Feature {
                     rosters::isStudent,
                     running.placements()::knownNodes,
                     running.sessions().homes::of,
+                    running.sessions().homes::mayMove,
                     running.placements()::queuedKeys,
                     running.cluster()::isGateway,
                     node.time);

@@ -5,6 +5,7 @@ import java.util.stream.Collectors;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeLoad;
+import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementRequest;
 
@@ -26,7 +27,16 @@ final class CapacityShortageMessage {
         String more = candidates.size() > MAX_LISTED_NODES
                 ? "; and " + (candidates.size() - MAX_LISTED_NODES) + " other servers are full"
                 : "";
-        return "no server has free capacity right now: " + loads + more + "; stop a session or try again later";
+        String summary = hasRoomOnlyAwayFromHome(knownNodes, placementRequest, candidates)
+                ? "the server with your files is full, and the files cannot move to another server right now: "
+                : "no server has free capacity right now: ";
+        return summary + loads + more + "; stop a session or try again later";
+    }
+
+    private static boolean hasRoomOnlyAwayFromHome(
+            KnownNodes knownNodes, PlacementRequest request, List<NodeName> candidates) {
+        return knownNodes.bestPrepared(request.with(HomeLocation.SHARED)).stream()
+                .anyMatch(node -> !candidates.contains(node.name()) && request.fitsIn(node.load()));
     }
 
     private static String shortage(NodeLoad load, Resources requested) {

@@ -3,6 +3,7 @@ package org.carrel.session.placement;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -148,7 +149,7 @@ public final class Placements implements Starts, AutoCloseable {
                 new ConcurrencyLimiter(MAX_CONCURRENT_QUERIES),
                 new PlacementReadiness(parts.self().ready(), nodes.joinWait(), nodeTracker, views),
                 parts.time(),
-                this::estimateWait,
+                this::estimateWaitWithoutMove,
                 this::onFinished);
         this.choices = new UserChoices(new AllowedOptionsCache(
                 nodeTracker::current,
@@ -242,17 +243,18 @@ public final class Placements implements Starts, AutoCloseable {
         if (!start.waits()) placementStage = awaitWhileBusy(placement, placementStage, arrivalNanos);
         if (placementStage instanceof PlacementStage.Finished(var placementOutcome))
             return toStartResult(placementOutcome);
+        // The home may have moved since the placement started.
+        PlacementRequest current = placement.request().with(homes.of(start.key()));
         if (start.waits())
-            return new StartResult.Waiting(
-                    placementStage, STATUS_INTERVAL, estimateWait(placementStage, placement.request()));
+            return new StartResult.Waiting(placementStage, STATUS_INTERVAL, estimateWait(placementStage, current));
         // Canceling would stop a job halfway if only the response was lost, and would use up the job's ticket.
         placement.submit(request.isJob() ? new PlacementEvent.Leave() : new PlacementEvent.Cancel());
         // The placement may have succeeded before it was canceled.
         if (placement.awaitResult(TIMEOUT, false) instanceof PlacementStage.Finished(var placementOutcome)
                 && placementOutcome instanceof PlacementOutcome.Placed) return toStartResult(placementOutcome);
         if (placementStage instanceof PlacementStage.Queued)
-            refusedStarts.onRefused(request, nodeTracker.current().candidates(request));
-        return new StartResult.Full(describeDelay(placementStage, placement.request()), RETRY);
+            refusedStarts.onRefused(current, nodeTracker.current().candidates(current));
+        return new StartResult.Full(describeDelay(placementStage, current), RETRY);
     }
 
     /// Returns a known job regardless of quotas. A repeated request also waits for the former members that this node
@@ -308,16 +310,36 @@ public final class Placements implements Starts, AutoCloseable {
     }
 
     private Optional<ExpectedWait> estimateWait(PlacementStage placementStage, PlacementRequest request) {
-        return placementStage instanceof PlacementStage.Queued(var position)
-                ? estimateWait(position, request)
-                : Optional.empty();
+        if (!(placementStage instanceof PlacementStage.Queued(var position))) return Optional.empty();
+        KnownNodes knownNodes = nodeTracker.current();
+        Set<NodeName> candidates = new HashSet<>(knownNodes.candidates(request));
+        if (mayMoveHome(request, knownNodes)) {
+            // The position counts only the home node's queue, and the other nodes serve their own queues first.
+            Set<NodeName> others = new HashSet<>(knownNodes.candidates(request.with(HomeLocation.SHARED)));
+            for (Placement other : open.values())
+                if (other.isInLine() && other.request().home() instanceof HomeLocation.Local local)
+                    local.node().ifPresent(others::remove);
+            candidates.addAll(others);
+        }
+        return estimateWait(position, request, candidates);
+    }
+
+    private Optional<ExpectedWait> estimateWaitWithoutMove(int position, PlacementRequest request) {
+        return estimateWait(position, request, Set.copyOf(nodeTracker.current().candidates(request)));
+    }
+
+    /// A home cannot move while another session of its user works in it.
+    private boolean mayMoveHome(PlacementRequest request, KnownNodes knownNodes) {
+        return homes.mayMove(request, knownNodes)
+                && views.current().table().ofOwner(request.key().owner()).values().stream()
+                        .filter(it -> it.state().isLive() && !it.key().equals(request.key()))
+                        .noneMatch(it -> homes.of(it.key()).equals(request.home()));
     }
 
     /// Estimates the waiting time from how often sessions have ended recently. Only sessions that would have made
     /// room for this request count. Such a session ran on an eligible node and had at least the requested
     /// resources.
-    private Optional<ExpectedWait> estimateWait(int position, PlacementRequest request) {
-        Set<NodeName> candidates = Set.copyOf(nodeTracker.current().candidates(request));
+    private Optional<ExpectedWait> estimateWait(int position, PlacementRequest request, Set<NodeName> candidates) {
         return recentEnds.estimateWait(
                 position,
                 session ->
@@ -334,17 +356,19 @@ public final class Placements implements Starts, AutoCloseable {
     public StartOutlook outlook(SessionKey key, App app) {
         PlacementRequest request = toRequest(key, app, Optional.empty());
         KnownNodes knownNodes = nodeTracker.current();
-        List<NodeName> candidates = knownNodes.candidates(request);
+        PlacementRequest widest = mayMoveHome(request, knownNodes) ? request.with(HomeLocation.SHARED) : request;
+        Set<NodeName> candidates = new HashSet<>(knownNodes.candidates(request));
+        candidates.addAll(knownNodes.candidates(widest));
         if (candidates.isEmpty())
             return new StartOutlook.Nowhere(
-                    Eligibility.explainNoEligibleNode(knownNodes, request).text());
+                    Eligibility.explainNoEligibleNode(knownNodes, widest).text());
         boolean room = candidates.stream()
                 .flatMap(node -> knownNodes.member(node).stream())
                 .anyMatch(member -> request.fitsIn(member.load()));
         if (room) return new StartOutlook.Available();
         int position =
                 1 + (int) open.values().stream().filter(Placement::isInLine).count();
-        return new StartOutlook.Queued(position, estimateWait(position, request));
+        return new StartOutlook.Queued(position, estimateWait(position, request, candidates));
     }
 
     @Override

@@ -164,6 +164,60 @@ class CourseCapacityForecasterTest {
         assertThat(forecast(SIXTY).findings()).containsExactly(new Finding(Kind.HOMES, "n1", 35));
     }
 
+    private void putAllHomesOn(String node) {
+        for (var person : fixture.people) {
+            fixture.homes.put(person.user(), new NodeName(node));
+            fixture.movable.add(person.user());
+        }
+    }
+
+    @Test
+    void users_whose_homes_can_move_count_on_every_node() {
+        open(QUIZ);
+        putAllHomesOn("n1");
+        assertThat(forecast(SIXTY).places()).isEqualTo(50);
+        assertThat(forecast(SIXTY).findings()).isEmpty();
+        fixture.addNode("n3", 25, Reach.UP, false);
+        assertThat(forecast(SIXTY).places()).isEqualTo(60);
+    }
+
+    @Test
+    void the_users_of_a_draining_node_count_on_the_other_nodes() {
+        open(QUIZ);
+        fixture.addNode("n3", 25, Reach.UP, true);
+        putAllHomesOn("n3");
+        assertThat(forecast(SIXTY).places()).isEqualTo(50);
+        assertThat(forecast(SIXTY).findings()).containsExactly(new Finding(Kind.DRAINED, "n3", 0));
+    }
+
+    @Test
+    void the_home_node_is_left_to_the_users_whose_homes_cannot_move() {
+        open(QUIZ);
+        fixture.addNode("n3", 25, Reach.UP, false);
+        putAllHomesOn("n1");
+        for (int i = 30; i < 60; i++) fixture.movable.remove(new UserId("s" + i));
+        assertThat(forecast(SIXTY).places()).isEqualTo(55);
+        assertThat(forecast(SIXTY).findings()).containsExactly(new Finding(Kind.HOMES, "n1", 5));
+    }
+
+    @Test
+    void all_sessions_that_use_one_home_must_fit_on_one_node() {
+        App essay = FakeAgent.app("essay", "Essay", Audience.EVERYBODY);
+        agent.offer(essay, Optional.empty());
+        open(QUIZ);
+        putAllHomesOn("n1");
+        Course both = new Course(
+                "both",
+                "Both",
+                List.of("stats"),
+                List.of(QUIZ.id(), essay.id()),
+                60,
+                SIXTY.schedule(),
+                true,
+                Course.RESERVE_ALL);
+        assertThat(forecast(both).places()).isEqualTo(12 + 12);
+    }
+
     @Test
     void a_shared_session_counts_once_for_all_its_users() {
         open(QUIZ.withLaunching(Launching.ORDINARY.withSeats(2)));

@@ -21,6 +21,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
@@ -189,6 +190,11 @@ public final class LocalHomes implements Homes, HomeGuard {
     @Override
     public Advice advise(PlacementRequest request, Duration expectedWait) throws InterruptedException {
         return adviser.isPresent() ? adviser.get().advise(request, expectedWait) : Advice.STAY;
+    }
+
+    @Override
+    public boolean mayMove(PlacementRequest request, KnownNodes nodes) {
+        return adviser.filter(it -> it.mayMove(request, nodes)).isPresent();
     }
 
     public void follow(AttachedHomes source) {

@@ -9,6 +9,7 @@ import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
@@ -53,6 +54,19 @@ public record MoveAdviser(
             log.debug("could not plan the move of a home directory leader={} cause={}", leader, unreachable.toString());
             return Homes.Advice.STAY;
         }
+    }
+
+    /// See `Homes.mayMove`. Only a group folder keeps a home on a draining node.
+    boolean mayMove(PlacementRequest placement, KnownNodes known) {
+        if (reasonNotToMove().isPresent()) return false;
+        Optional<MoveRequest> request = MoveRequest.of(placement, known, Duration.ZERO);
+        if (request.isEmpty()) return false;
+        Owner owner = request.get().owner();
+        if (!request.get().homeProblem().equals(Optional.of(MoveReason.DRAINING))) return mayMoveIfFull(owner);
+        return homes.registry()
+                .of(owner)
+                .filter(homes.folderNodesOf(owner)::contains)
+                .isEmpty();
     }
 
     @Override
