@@ -1,4 +1,4 @@
-// The card on the demo's Home, which introduces the users and offers four things to try.
+// The card on the demo's Home, which introduces the users and offers things to try.
 // Only the demo adds this script to the page (see DemoCard.java).
 import { facts, poll, post, remove, signOut } from "./api.js";
 import { fill, h } from "./dom.js";
@@ -10,7 +10,7 @@ import { n, t } from "./words.js";
 
 /** @typedef {import("./translate.js").Message} Message */
 /** @typedef {{ id: string, title: string }} AppLink */
-/** @typedef {{ name: string, state: "up" | "stopping" | "stopped" | "starting", unreachable: boolean, controllable: boolean, sessions: number, adasHome: boolean, ownSession: boolean }} DemoNode */
+/** @typedef {{ name: string, state: "up" | "stopping" | "stopped" | "starting", unreachable: boolean, draining: boolean, controllable: boolean, sessions: number, adasHome: boolean, ownSession: boolean }} DemoNode */
 /** @typedef {{ editor?: AppLink, classApp: AppLink, students: number, arriving: boolean, classProblem?: Message, nodes: DemoNode[], nodeProblem?: Message }} Demo */
 
 const REFRESH_MS = 1000;
@@ -60,7 +60,7 @@ function show(demo) {
     card,
     h("h2", { id: "demo-heading" }, t("demo.title")),
     h("p.soft", {}, t("demo.users")),
-    h("ol.demo-steps", {}, workStep(demo), classStep(demo), nodeStep(demo), teachStep(demo)),
+    h("ol.demo-steps", {}, workStep(demo), classStep(demo), nodeStep(demo), drainStep(demo), teachStep(demo)),
   );
   if (!card.isConnected) mine.before(card);
 }
@@ -171,6 +171,29 @@ function nodeRow({ name, state, controllable, sessions, adasHome, ownSession }, 
       mark && h("strong", {}, mark),
     ),
     controllable ? control : h("span.hint", {}, t("demo.node.first")),
+  );
+}
+
+/**
+ * The step is left out unless the demo has a home directory and another node for it.
+ * @param {Demo} demo
+ */
+function drainStep(demo) {
+  const { nodes, editor } = demo;
+  const home = nodes.find((node) => node.adasHome);
+  if (!editor || !home || nodes.length === 1) return false;
+  const drained = nodes.find((node) => node.draining && node.state === "up");
+  const allUp = nodes.every((node) => node.state === "up");
+  const toggle = drained
+    ? button(t("demo.drain.undo", { node: drained.name }), () => post(`/demo/nodes/${drained.name}/undrain`))
+    : button(t("demo.drain.start", { node: home.name }), () => post(`/demo/nodes/${home.name}/drain`), !allUp);
+  const canReopen = home.draining && user === "ada" && !nodes.some((node) => node.ownSession);
+  return step(
+    "drain",
+    t("demo.drain.title"),
+    h("p.soft", {}, t("demo.drain.text")),
+    h("div.row", {}, toggle, canReopen && h("a.button.primary", { href: workUrl(demo) }, t("demo.drain.reopen"))),
+    drained && h("p.hint", {}, t(home.draining ? "demo.drain.waiting" : "demo.drain.moved", { node: home.name })),
   );
 }
 

@@ -32,7 +32,7 @@ class DemoJourneyTest {
     private static final String JUPYTERLAB = "#jp-main-dock-panel";
 
     @Test
-    void ada_works_in_r_lets_a_class_arrive_stops_her_node_and_continues_with_her_file() throws Exception {
+    void ada_works_in_r_lets_a_class_arrive_stops_and_drains_her_node_and_continues_with_her_file() throws Exception {
         // The session limit keeps the class small.
         try (RunningCarrel demo = RunningCarrel.preparedDemoWithSamples(
                         DemoNodesTest.findFreePortRange(24_080), "--nodes", "3", "--sessions", "3");
@@ -66,6 +66,7 @@ class DemoJourneyTest {
             home.navigate(demo.portal());
             control.press("Enter");
             home.locator("#demo [data-node=n2] .chip.ready").waitFor();
+            drainAndContinue(demo, home);
             teachAsBen(demo, signIn(demo, browser, "fr"));
             stopWhileANodeIsDown(demo);
             assertNoProblems(demo);
@@ -133,6 +134,23 @@ class DemoJourneyTest {
         assertThat(again.path("students").asInt()).isEqualTo(students.size());
     }
 
+    private static void drainAndContinue(RunningCarrel demo, Page home) throws Exception {
+        String drained = demo.get("ada", "/api/v1/homes/ada").path("node").asText();
+        home.locator("#demo-drain button:not([aria-disabled=true])").press("Enter");
+        Locator reopen = home.getByText("Reopen the editor");
+        reopen.waitFor();
+        PublishedPageTest.assertUsable(home, "demo-draining-en");
+        reopen.press("Enter");
+        assertThat(runR(home, "cat(readLines('answer.txt'))")).containsText("8888");
+        String node = adasSession(demo).path("node").asText();
+        assertThat(node).isNotEqualTo(drained);
+
+        home.navigate(demo.portal());
+        home.getByText("files are on " + node).waitFor();
+        home.getByText("Stop draining " + drained).press("Enter");
+        home.getByText("Drain " + node).waitFor();
+    }
+
     private static void teachAsBen(RunningCarrel demo, Page home) throws IOException {
         home.getByText("Ouvrir le devoir").waitFor();
         PublishedPageTest.assertUsable(home, "demo-fr");
@@ -146,10 +164,15 @@ class DemoJourneyTest {
     /// A killed node leaves its sessions running, but Ctrl-C must end them too.
     private static void stopWhileANodeIsDown(RunningCarrel demo) throws Exception {
         List<ProcessHandle> processes = new ArrayList<>();
-        for (JsonNode session : demo.get("admin", "/api/v1/sessions?all=true").path("items"))
-            if (session.path("node").asText().equals("n2") && session.has("pid"))
-                ProcessHandle.of(session.path("pid").asLong()).ifPresent(processes::add);
-        assertThat(processes).isNotEmpty();
+        // The drain has stopped ada's session on n2, and the class may have none there.
+        demo.send("admin", "POST", "/api/v1/sessions", "{\"app\": \"hello\", \"node\": \"n2\"}");
+        Await.until("a session runs on n2", () -> {
+            for (JsonNode session :
+                    demo.get("admin", "/api/v1/sessions?all=true").path("items"))
+                if (session.path("node").asText().equals("n2") && session.has("pid"))
+                    ProcessHandle.of(session.path("pid").asLong()).ifPresent(processes::add);
+            return !processes.isEmpty();
+        });
         // The demo refuses while any node is not up, which happens briefly on a busy machine.
         Await.until(
                 "the demo accepts the stop",

@@ -17,6 +17,8 @@ class DemoRoutesTest {
                     "POST /api/v1/demo/class",
                     "DELETE /api/v1/demo/class",
                     "POST /api/v1/demo/nodes/n2/stop",
+                    "POST /api/v1/demo/nodes/n2/drain",
+                    "POST /api/v1/demo/nodes/n2/undrain",
                     "POST /api/v1/demo/nodes/n2/start")) {
                 String[] parts = route.split(" ");
                 assertThat(carrel.send("admin", parts[0], parts[1], "").statusCode())

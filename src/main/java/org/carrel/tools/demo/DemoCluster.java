@@ -28,6 +28,10 @@ interface DemoCluster {
     /// Returns whether the other nodes have noticed that the node is down.
     boolean isUnreachable(String node);
 
+    boolean isDraining(String node);
+
+    void setDraining(String node, boolean isDraining) throws IOException;
+
     /// Returns the users' sessions. Warm sessions and services are left out.
     List<LiveSession> sessions();
 

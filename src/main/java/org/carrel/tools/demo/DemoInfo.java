@@ -31,6 +31,7 @@ record DemoInfo(
             String name,
             String state,
             boolean unreachable,
+            boolean draining,
             boolean controllable,
             int sessions,
             boolean adasHome,

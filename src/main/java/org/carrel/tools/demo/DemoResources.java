@@ -22,6 +22,7 @@ record DemoResources(DemoNode first, DemoCluster cluster, DemoClass students, No
     private static final String DEMO = ApiProtocol.ROOT + "/demo";
     private static final String STATE = "the response contains the state of the demo";
     private static final String NOT_A_CHILD = "the demo has not started a node with this name";
+    private static final String NOT_A_NODE = "the demo has no node with this name";
 
     List<Route> routes() {
         return List.of(
@@ -50,7 +51,33 @@ record DemoResources(DemoNode first, DemoCluster cluster, DemoClass students, No
                         .answers(202, DemoInfo.class, STATE)
                         .fails(404, NOT_A_CHILD)
                         .fails(409, "the node is the first one")
-                        .handledBy(this::bringBack));
+                        .handledBy(this::bringBack),
+                Route.post(DEMO + "/nodes/{name}/drain", "drainDemoNode", "Drain a node, so that ada's home can move")
+                        .requires(AccessRule.USE)
+                        .answers(202, DemoInfo.class, STATE)
+                        .fails(404, NOT_A_NODE)
+                        .fails(409, "rsync is missing")
+                        .handledBy(call -> answer(call, controls.drain(nodeName(call)))),
+                Route.post(DEMO + "/nodes/{name}/undrain", "undrainDemoNode", "Let a node accept new sessions again")
+                        .requires(AccessRule.USE)
+                        .answers(202, DemoInfo.class, STATE)
+                        .fails(404, NOT_A_NODE)
+                        .handledBy(this::undrain));
+    }
+
+    private Answer undrain(ApiCall call) throws IOException {
+        cluster.setDraining(nodeName(call), false);
+        return answer(call, Optional.empty());
+    }
+
+    private String nodeName(ApiCall call) {
+        String name = call.pathParameter("name");
+        if (nodeNames().noneMatch(name::equals)) throw call.refuse(404, NOT_A_NODE);
+        return name;
+    }
+
+    private Stream<String> nodeNames() {
+        return Stream.concat(Stream.of(first), first.others().stream()).map(DemoNode::name);
     }
 
     private Answer bringBack(ApiCall call) throws IOException {
@@ -78,9 +105,8 @@ record DemoResources(DemoNode first, DemoCluster cluster, DemoClass students, No
                 students.sessions().size(),
                 students.isArriving(),
                 students.problem().orElse(null),
-                Stream.concat(Stream.of(first), first.others().stream())
-                        .map(node ->
-                                nodeInfo(node.name(), sessions, call.caller().user()))
+                nodeNames()
+                        .map(name -> nodeInfo(name, sessions, call.caller().user()))
                         .toList(),
                 controls.problem().orElse(null));
     }
@@ -94,6 +120,7 @@ record DemoResources(DemoNode first, DemoCluster cluster, DemoClass students, No
                 name,
                 state.name().toLowerCase(Locale.ROOT),
                 cluster.isUnreachable(name),
+                cluster.isDraining(name),
                 child.isPresent(),
                 here.size(),
                 cluster.homeOf(DemoUsers.ADA).equals(Optional.of(name)),

@@ -24,6 +24,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.HomeLocation;
+import org.carrel.domain.placement.KnownNode;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Scope;
@@ -95,6 +96,20 @@ final class LiveDemoCluster implements DemoCluster {
         View view = running.cluster().views.current();
         OtherNode other = view.others().get(new NodeName(name));
         return other == null ? !view.hasNode(new NodeName(name)) : other.state() == OtherNode.State.UNREACHABLE;
+    }
+
+    @Override
+    public boolean isDraining(String name) {
+        return running.placements()
+                .knownNodes()
+                .member(new NodeName(name))
+                .filter(KnownNode::draining)
+                .isPresent();
+    }
+
+    @Override
+    public void setDraining(String name, boolean isDraining) throws IOException {
+        clientOf(DemoUsers.ADMIN).post(ApiProtocol.NODES + "/" + name + (isDraining ? "/drain" : "/undrain"), Map.of());
     }
 
     @Override

@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Kills the demo's further nodes and brings them back. It can reach only the processes that the demo has started, and
-/// it does not let a stop lose ada's files.
+/// Drains the demo's nodes, and kills the further nodes and brings them back. It can kill only the processes that the
+/// demo has started, and it does not let a stop lose ada's files.
 final class NodeControls implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeControls.class);
+    private static final Message NO_RSYNC = Message.of(
+            "demo.no-rsync",
+            "ada's files have no replica, because rsync is missing; install rsync and start the demo again");
 
     enum State {
         UP,
@@ -73,10 +76,7 @@ final class NodeControls implements AutoCloseable {
     /// @return the reason if the node may not be stopped
     Optional<Message> stop(SupervisedNode child) {
         if (!child.isRunning() || child.equals(stopping.get())) return Optional.empty();
-        if (!hasRsync && storesAdasHome(child))
-            return Optional.of(Message.of(
-                    "demo.no-rsync",
-                    "ada's files have no replica, because rsync is missing; install rsync and start the demo again"));
+        if (!hasRsync && storesAdasHome(child)) return Optional.of(NO_RSYNC);
         // With two nodes down, a home and its replica could both be unreachable.
         if (!children.stream().allMatch(each -> stateOf(each) == State.UP) || !stopping.compareAndSet(null, child))
             return Optional.of(
@@ -90,6 +90,18 @@ final class NodeControls implements AutoCloseable {
                 stopping.set(null);
             }
         });
+        return Optional.empty();
+    }
+
+    /// Drains any node. If the node has ada's home, her sessions are stopped, because a home in use cannot move.
+    /// @return the reason if the node may not be drained
+    Optional<Message> drain(String node) throws IOException {
+        boolean hasAdasHome = cluster.homeOf(ADA).equals(Optional.of(node));
+        if (hasAdasHome && !hasRsync) return Optional.of(NO_RSYNC);
+        cluster.setDraining(node, true);
+        // A session that has survived the stop of another node also keeps the home from moving.
+        for (DemoCluster.LiveSession session : cluster.sessions())
+            if (hasAdasHome && session.owner().equals(ADA) && session.isReachable()) cluster.stopSession(session);
         return Optional.empty();
     }
 

@@ -20,6 +20,8 @@ import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
+import org.carrel.feature.homes.MoveSettings;
+import org.carrel.feature.homes.ReplicaSettings;
 import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +53,16 @@ class DemoTest {
                         .demo("n1")
                         .state())
                 .isEqualTo(Path.of("/s/carrel/demo/n1"));
+    }
+
+    @Test
+    void homes_move_automatically_in_the_cluster_of_the_demo() {
+        DemoNode node = new DemoNode(2, 3);
+        Settings settings = DemoSettings.of(node, 8081, Optional.empty(), defaultPaths, SettingsFixture.MACHINE, true)
+                .withFeatures(Features.ALL.schema(), node)
+                .settings();
+        assertThat(settings.of(MoveSettings.SECTION).booleanValue()).isTrue();
+        assertThat(settings.of(ReplicaSettings.SECTION).isPresent()).isTrue();
     }
 
     @Test

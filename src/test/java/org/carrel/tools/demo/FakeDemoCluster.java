@@ -12,6 +12,7 @@ import org.carrel.domain.user.UserId;
 /// A cluster whose nodes are all up, and in which ada's home is on n2.
 final class FakeDemoCluster implements DemoCluster {
     final List<LiveSession> sessions = new CopyOnWriteArrayList<>();
+    final List<String> draining = new CopyOnWriteArrayList<>();
     final AtomicInteger replicaLookups = new AtomicInteger();
     /// Each start takes one permit, so that a test can hold up the class.
     final Semaphore starts = new Semaphore(1000);
@@ -37,6 +38,17 @@ final class FakeDemoCluster implements DemoCluster {
     @Override
     public boolean isUnreachable(String node) {
         return false;
+    }
+
+    @Override
+    public boolean isDraining(String node) {
+        return draining.contains(node);
+    }
+
+    @Override
+    public void setDraining(String node, boolean isDraining) {
+        draining.remove(node);
+        if (isDraining) draining.add(node);
     }
 
     @Override

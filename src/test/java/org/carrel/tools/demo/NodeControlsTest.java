@@ -185,6 +185,26 @@ class NodeControlsTest {
         assertThat(controls.stop(n3)).map(Message::key).contains("demo.one-at-a-time");
     }
 
+    @Test
+    void draining_the_node_with_adas_home_stops_only_her_sessions() throws Exception {
+        LiveSession ben = new LiveSession("b", DemoUsers.BEN, "n2", true, true);
+        cluster.sessions.addAll(List.of(new LiveSession("a", DemoUsers.ADA, "n2", true, true), ben));
+        assertThat(post("/nodes/n1/drain")).isEqualTo(202);
+        assertThat(cluster.sessions).hasSize(2);
+        assertThat(post("/nodes/n2/drain")).isEqualTo(202);
+        assertThat(cluster.sessions).containsExactly(ben);
+        assertThat(post("/nodes/n1/undrain")).isEqualTo(202);
+        assertThat(cluster.draining).containsExactly("n2");
+    }
+
+    @Test
+    void a_drain_is_refused_for_an_unknown_node_and_if_adas_home_could_not_move() throws Exception {
+        controls = controls(false, NEVER, NEVER);
+        assertThat(post("/nodes/n9/drain")).isEqualTo(404);
+        assertThat(post("/nodes/n2/drain")).isEqualTo(409);
+        assertThat(cluster.draining).isEmpty();
+    }
+
     private void awaitStopped(SupervisedNode node) throws Exception {
         Await.until("the node is stopped", () -> controls.stateOf(node) == State.STOPPED);
     }
