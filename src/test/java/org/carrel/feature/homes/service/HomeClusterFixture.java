@@ -100,6 +100,10 @@ final class HomeClusterFixture implements AutoCloseable {
         volatile Runnable beforeFlush = () -> {};
         /// Runs during the walk that gives a home its fingerprint.
         volatile Runnable duringWalk = () -> {};
+        /// If true, a home that has just changed has no fingerprint, as on a real node.
+        volatile boolean seesRecentChanges;
+        /// What the other nodes call instead of `homeService`.
+        volatile HomeService exposedHomes;
         /// The launcher's replica operations, without the wait that coarse timestamps would need.
         final ReplicaFiles files;
 
@@ -156,6 +160,7 @@ final class HomeClusterFixture implements AutoCloseable {
                     Duration.ofDays(1));
             homeService = new LocalHomeService(homes, launcher.homes(), launcher.copies(), board, this::at, clock);
             homeService.replicateWith(replicator);
+            exposedHomes = homeService;
             machines.put(name, this);
         }
 
@@ -165,7 +170,7 @@ final class HomeClusterFixture implements AutoCloseable {
                     getClass().getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                         if (method.getName().equals("flush") && methodName.equals("flush")) beforeFlush.run();
                         if (method.getName().equals("fingerprint") && methodName.isEmpty()) duringWalk.run();
-                        if (method.getName().equals("fingerprint")) arguments[1] = Duration.ZERO;
+                        if (method.getName().equals("fingerprint") && !seesRecentChanges) arguments[1] = Duration.ZERO;
                         if (isFailing.getAsBoolean() && method.getName().equals(methodName))
                             throw new IOException("No space left on device");
                         try {
@@ -182,7 +187,7 @@ final class HomeClusterFixture implements AutoCloseable {
             return new FakeNode() {
                 @Override
                 public HomeService homes() {
-                    return there.homeService;
+                    return there.exposedHomes;
                 }
 
                 @Override
