@@ -1,7 +1,7 @@
 // One thing to say, and where to go from here: errors, full nodes, busy sessions, a place in line.
 import { facts, get, remove } from "./api.js";
 import { offerCopy } from "./copy.js";
-import { h } from "./dom.js";
+import { fill, h } from "./dom.js";
 import { confirm, frame, toast } from "./frame.js";
 import { obstacle, said } from "./said.js";
 import { isAtApp, starter } from "./starter.js";
@@ -9,6 +9,7 @@ import { follow } from "./stream.js";
 import { about } from "./numbers.js";
 import { ago, duration, has, t } from "./words.js";
 
+const COPY_CHECK_MS = 15000;
 const { status, kind, heading, text, nextUrl, retryAfterSeconds, waits, instead } = facts();
 const [me, appTitle] = await Promise.all([facts().me ?? starter(), nameApp()]);
 const main = frame({ me, wide: false });
@@ -21,10 +22,13 @@ const next = h("a.button.primary", { href: nextUrl || location.href }, words);
 const soon = h("p.soft", { hidden: !retryAfterSeconds || !!waits });
 const place = h("p.status", { "aria-hidden": "true" });
 const app = h("p.soft", { hidden: !appTitle }, appTitle);
-const title = h("h1");
+const title = h("h1", { id: "title" });
 const sentence = h("p.cause");
 const expected = h("p", { hidden: true });
-const copy = h("div.copy");
+const bar = h("progress", { max: "100", "aria-labelledby": "title", hidden: true });
+const copy = h("div.copy", { hidden: true });
+const buttons = h("div.row", {}, !waits && next);
+let offered = [];
 main.append(
   h(
     "div.sheet.notice",
@@ -33,11 +37,12 @@ main.append(
     app,
     h("div", { role: waits && "status" }, title),
     sentence,
+    bar,
     expected,
     copy,
     instead?.length > 0 && h("ul.instead", {}, ...instead.map(mine)),
     soon,
-    h("div.row", {}, waits ? ways(waits) : next),
+    buttons,
   ),
 );
 show(kind, text);
@@ -49,7 +54,6 @@ function show(word, what) {
   document.title = titleOf(word);
   if (has(`notice.${word}.text`)) sentence.textContent = t(`notice.${word}.text`);
   else sentence.replaceChildren(...(word === "impossible" ? obstacle(what, appTitle) : [said(what, appTitle)]));
-  if (waits && word === "home-away") offerCopy(copy, waits.user, elsewhere());
   place.textContent = appTitle || status === 200 ? "" : String(status ?? "");
 }
 
@@ -62,7 +66,9 @@ async function nameApp() {
 
 /** The stream keeps the place, also while nobody looks: browsers slow down a hidden page, not what it listens to. */
 function wait(first) {
-  stand({ kind, sentence: text, position: first.position, expected: first.expected });
+  stand({ ...first, kind, sentence: text });
+  // A replica is offered only once its node counts as unreachable, which may not change the status.
+  setInterval(() => copy.hidden && !document.hidden && showCopy(), COPY_CHECK_MS);
   const end = follow(first.eventsUrl, {
     waiting: stand,
     over: () => {
@@ -72,8 +78,16 @@ function wait(first) {
   }, first.user);
 }
 
-function stand({ kind: word, sentence: what, sentenceMessage, position, expected: guess }) {
+function stand({ kind: word, sentence: what, sentenceMessage, position, expected: guess, percent, actions }) {
   show(word, sentenceMessage ?? what);
+  bar.hidden = percent == null;
+  // A move that has not been measured yet gets an indeterminate bar.
+  if (percent > 0) bar.value = percent;
+  else bar.removeAttribute("value");
+  // A gateway of 0.17.0 sends no actions.
+  offered = actions ?? offered;
+  fill(buttons, ways(waits));
+  showCopy();
   place.textContent = "";
   if (position) title.textContent = position === 1 ? t("notice.first") : t("notice.place", { position });
   document.title = title.textContent;
@@ -81,6 +95,12 @@ function stand({ kind: word, sentence: what, sentenceMessage, position, expected
   expected.textContent = guess
     ? t("notice.wait", { likely: about(guess.likelySeconds), late: about(guess.lateSeconds) })
     : t("notice.wait-unknown");
+}
+
+/** The status may change while the page asks for the replica. */
+async function showCopy() {
+  const isOffered = () => offered.includes("replica");
+  copy.hidden = !(isOffered() && (await offerCopy(copy, waits.user, elsewhere())) && isOffered());
 }
 
 /** This place in line, and no session of a dead machine in its way. */
@@ -92,8 +112,8 @@ function elsewhere() {
 
 function ways({ elsewhereUrl, ticketUrl }) {
   return [
-    elsewhereUrl && h("a.button.primary", { href: elsewhereUrl }, t("notice.elsewhere")),
-    h("button.quiet", { type: "button", onclick: () => giveUp(ticketUrl) }, t("notice.give-up")),
+    offered.includes("elsewhere") && h("a.button.primary", { key: "elsewhere", href: elsewhereUrl }, t("notice.elsewhere")),
+    h("button.quiet", { key: "give-up", type: "button", onclick: () => giveUp(ticketUrl) }, t("notice.give-up")),
   ];
 }
 

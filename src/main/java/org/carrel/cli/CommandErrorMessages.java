@@ -22,6 +22,7 @@ import org.carrel.api.ApiProtocol;
 
 /// Converts the exception that ended a command into a message that says what failed and what to do.
 public final class CommandErrorMessages {
+    private static final String MOVING_HOME = "urn:carrel:moving-home";
     private static final Pattern SCOPE = Pattern.compile("this needs the scope \"([a-z]+)\"");
     private static final Pattern RESOURCE = Pattern.compile(ApiProtocol.ROOT + "/([a-z-]+)(/[a-z0-9_.@-]+)?");
     private static final Map<String, String> COMMANDS = commands();
@@ -57,6 +58,14 @@ public final class CommandErrorMessages {
             case IOException broken when broken.getMessage() != null -> broken.getMessage();
             default -> thrown.getMessage() == null ? thrown.toString() : thrown.getMessage();
         };
+    }
+
+    /// Returns the line for a request that waits. It leaves out the progress of a move, because commands print every
+    /// line that differs from the previous line.
+    static String waitingMessage(ApiException response) {
+        boolean isMoving =
+                response.problem().filter(it -> MOVING_HOME.equals(it.type())).isPresent();
+        return "Waiting: " + (isMoving ? "your files are moving to another server" : serverMessage(response)) + ".";
     }
 
     /// Returns the server's error message, with REST API paths replaced by the corresponding commands.

@@ -136,7 +136,7 @@ final class RunCommand extends ApiCommand {
                     outage = Duration.ZERO;
                     if (!UNCERTAIN.contains(refusal.problem().orElseThrow().type()))
                         deadline = sentAt.plus(TICKET_TIMEOUT);
-                    printProgress("Waiting: " + CommandErrorMessages.serverMessage(refusal) + ".");
+                    printProgress(CommandErrorMessages.waitingMessage(refusal));
                 } else if (refusal.problem().isPresent() && outage.isZero()) throw refusal;
                 else tolerate(refusal);
             } catch (ConnectException | NoRouteToHostException | UnknownHostException | SSLHandshakeException notSent) {

@@ -192,7 +192,8 @@ final class StartCommand extends ApiCommand {
                     throw new CommandException(
                             ExitCode.UNAVAILABLE, CommandErrorMessages.serverMessage(refusal) + "." + next);
                 if (ticket == null) throw refusal;
-                String message = "Waiting: " + CommandErrorMessages.serverMessage(refusal) + "." + next
+                String message = CommandErrorMessages.waitingMessage(refusal)
+                        + next
                         + refusal.problem()
                                 .map(Problem::expected)
                                 .map(StartCommand::describeWait)

@@ -54,6 +54,13 @@ class RunCommandTest {
     }
 
     @Test
+    void a_moving_home_is_reported_once_regardless_of_its_progress() throws Exception {
+        String moving = WAITING.replace("in-line\"", "moving-home\", \"detail\": \"PERCENT done\"");
+        responses.addAll(List.of(moving.replace("PERCENT", "10"), moving.replace("PERCENT", "60"), RUNNING));
+        assertThat(run("lab -- true").assertExit(0).errors()).containsOnlyOnce("Waiting: ");
+    }
+
+    @Test
     void repeats_a_lost_request_with_the_same_ticket_and_the_unchanged_command() throws Exception {
         responses.addAll(List.of(LOST, RUNNING));
         assertThat(run("lab -- curl @pom.xml --help -- ${HOME}").assertExit(0).output())

@@ -342,6 +342,25 @@ class PagesInBrowserTest {
     }
 
     @Test
+    void the_buttons_and_the_progress_of_the_waiting_page_follow_its_reason() {
+        String events = "/api/v1/tickets/desk/events";
+        page.navigate(portal.url("/away"));
+        assertThat(page.locator(".copy button")).isVisible();
+        await(() -> portal.listeners(events) > 0);
+
+        portal.emit(
+                events, "waiting", Map.of("kind", "moving-home", "sentence", "", "percent", 40, "actions", List.of()));
+        assertThat(page.locator("h1")).hasText("Moving your files");
+        assertThat(page.locator("progress")).hasAttribute("value", "40");
+        assertThat(page.locator(".copy button")).isHidden();
+
+        portal.emit(
+                events, "waiting", Map.of("kind", "holder-silent", "sentence", "", "actions", List.of("elsewhere")));
+        assertThat(page.getByText("Start on another server")).isVisible();
+        assertThat(page.locator("progress")).isHidden();
+    }
+
+    @Test
     void a_pool_machine_can_be_resumed_or_released_from_its_tile() {
         page.navigate(portal.url("/"));
         assertThat(page.getByLabel("Resume: RStudio")).hasAttribute("href", "/app/desk");

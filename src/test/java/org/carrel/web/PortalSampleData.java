@@ -657,7 +657,12 @@ final class PortalSampleData {
                         .message());
         facts.put(
                 "waits",
-                Map.of("eventsUrl", "/api/v1/tickets/desk/events", "ticketUrl", "/tickets/desk", "user", "ada"));
+                Map.of(
+                        "eventsUrl", "/api/v1/tickets/desk/events",
+                        "ticketUrl", "/tickets/desk",
+                        "elsewhereUrl", "/away?carrel-elsewhere=1",
+                        "user", "ada",
+                        "actions", List.of("replica")));
         return facts;
     }
 

@@ -28,6 +28,16 @@ public sealed interface PlacementStage {
         };
     }
 
+    /// Returns the progress from 0 to 99, or empty if this stage has no measure of progress.
+    default Optional<Integer> percentDone() {
+        return this instanceof MovingHome(var percent) ? Optional.of(percent) : Optional.empty();
+    }
+
+    /// Returns whether this stage is an ordinary step of a start, rather than an obstacle or a place in a queue.
+    default boolean endsByItself() {
+        return this instanceof Looking || this instanceof MovingHome;
+    }
+
     /// The nodes are being queried, which normally takes milliseconds.
     record Looking() implements PlacementStage {
         @Override

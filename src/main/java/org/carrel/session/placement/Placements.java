@@ -468,6 +468,10 @@ public final class Placements implements Starts, AutoCloseable {
     private Message describeDelay(PlacementStage placementStage, PlacementRequest request) {
         if (!context.ready().isReady())
             return Message.of("start.node-joining", "{node} is still joining the cluster; try again in a moment", me);
+        // The move continues, but this request has been canceled and will start no session.
+        if (placementStage instanceof PlacementStage.MovingHome)
+            return Message.of(
+                    "start.still-moving", "your files are still moving to another server; try again in a moment");
         return placementStage instanceof PlacementStage.Queued
                 ? Message.plain(CapacityShortageMessage.of(nodeTracker.current(), request))
                 : placementStage.message();
@@ -489,8 +493,7 @@ public final class Placements implements Starts, AutoCloseable {
     /// has been asked yet, or if all nodes that failed to respond in time are still up. A move of the home
     /// also ends by itself.
     private boolean isOnlyBusy(PlacementStage placementStage) {
-        return placementStage instanceof PlacementStage.Looking
-                || placementStage instanceof PlacementStage.MovingHome
+        return placementStage.endsByItself()
                 || placementStage instanceof PlacementStage.HolderUnresponsive(var nodes)
                         && nodes.stream().allMatch(nodeTracker.current()::isUp);
     }

@@ -15,7 +15,6 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.placement.ExpectedWait;
-import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.route.SafePath;
@@ -155,7 +154,7 @@ record FramePages(
                 .queuePosition()
                 .map(position -> model(app, "line")
                         .withQueuePosition(position, waiting.expected().map(ExpectedWait::likely)))
-                .orElseGet(() -> waiting.reason() instanceof PlacementStage.Looking
+                .orElseGet(() -> waiting.reason().endsByItself()
                         ? model(app, "entering")
                         : model(app, "hindered").withButton(startUrl(head, app, kept)));
         return page(head, app, 200, model.withRefresh(startUrl(head, app, DeepLink.ENTER, kept), POLL_INTERVAL));

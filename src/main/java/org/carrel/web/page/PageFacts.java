@@ -240,16 +240,31 @@ public interface PageFacts {
         /// @param expected the remaining waiting time, if known
         /// @param eventsUrl the path of an event stream. While the stream is open, the request keeps its
         ///     position
-        /// @param elsewhereUrl the URL that starts the session without waiting for an unreachable node
+        /// @param elsewhereUrl the URL of the action `elsewhere`, which any later status may offer
         /// @param ticketUrl the URL at which DELETE removes the request from the queue
         /// @param user the waiting user
+        /// @param percent see `LineInfo`
+        /// @param actions see `LineInfo`
         public record QueueStatus(
                 @Nullable Integer position,
                 @Nullable WaitInfo expected,
                 String eventsUrl,
                 @Nullable String elsewhereUrl,
                 String ticketUrl,
-                String user) {}
+                String user,
+                @Nullable Integer percent,
+                List<String> actions) {
+            /// Creates a status without progress or actions.
+            public QueueStatus(
+                    @Nullable Integer position,
+                    @Nullable WaitInfo expected,
+                    String eventsUrl,
+                    @Nullable String elsewhereUrl,
+                    String ticketUrl,
+                    String user) {
+                this(position, expected, eventsUrl, elsewhereUrl, ticketUrl, user, null, List.of());
+            }
+        }
 
         @Override
         public String page() {

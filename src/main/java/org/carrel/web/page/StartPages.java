@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.api.ApiProtocol;
+import org.carrel.api.LineInfo;
 import org.carrel.auth.Auth;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
@@ -37,6 +38,7 @@ import org.carrel.web.page.PageFacts.NodeUnreachableFacts;
 import org.carrel.web.page.PageFacts.NoticeFacts;
 import org.carrel.web.page.PageFacts.WaitingFacts;
 import org.carrel.web.rest.ProblemResponses;
+import org.carrel.web.rest.QueueFeed;
 import org.carrel.web.rest.QueueTickets;
 import org.carrel.web.rest.ReplaceableSessions;
 import org.carrel.web.rest.SessionRequestAudit;
@@ -360,15 +362,17 @@ record StartPages(
             Selection selection,
             StartResult.Waiting waiting) {
         PlacementStage reason = waiting.reason();
-        boolean mayGoElsewhere = reason instanceof PlacementStage.HolderUnresponsive;
+        LineInfo status = QueueFeed.toInfo(waiting);
         String resource = TICKETS + "/" + key.app() + "/" + key.name() + "/" + ticket;
         NoticeFacts.QueueStatus waits = new NoticeFacts.QueueStatus(
-                reason.queuePosition().orElse(null),
-                waiting.expected().map(ProblemResponses::toInfo).orElse(null),
+                status.position(),
+                status.expected(),
                 ApiProtocol.ROOT + resource + "/events" + ticketQuery(selectedNode(request), selection),
-                mayGoElsewhere ? here + "&" + DeepLink.ELSEWHERE + "=1" : null,
+                here + "&" + DeepLink.ELSEWHERE + "=1",
                 resource,
-                key.owner().value());
+                key.owner().value(),
+                status.percent(),
+                Optional.ofNullable(status.actions()).orElse(List.of()));
         long retrySeconds = Math.max(1, waiting.retryAfter().toSeconds());
         return responses
                 .queuePage(request, reason.word(), reason.message(), retrySeconds, waits)

@@ -209,11 +209,11 @@ final class VisitorPages {
         return writer.page(request.head(), 200, model, sites(entry));
     }
 
-    /// Returns whether the search for a node is merely slow, rather than blocked. This is the case if no node has
-    /// been asked yet, or if all nodes with overdue responses are healthy.
+    /// Returns whether the search for a node is merely slow, rather than blocked. This is the case if the stage
+    /// ends by itself, or if all nodes with overdue responses are healthy.
     private boolean isOnlyBusy(PlacementStage stage) {
         Map<NodeName, OtherNode> others = lookup.views().current().others();
-        return stage instanceof PlacementStage.Looking
+        return stage.endsByItself()
                 || stage instanceof PlacementStage.HolderUnresponsive(var nodes)
                         && nodes.stream()
                                 .map(others::get)

@@ -1,6 +1,7 @@
 package org.carrel.web.rest;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
 import org.carrel.api.LineInfo;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
+import org.carrel.domain.placement.PlacementStage;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
@@ -18,6 +20,9 @@ import org.carrel.session.Starts;
 /// Each status change produces a `waiting` event that contains a `LineInfo`. When the wait ends, the feed sends a final
 /// `over` event. The feed supports a single reader.
 public final class QueueFeed implements Feed<Event> {
+    /// A poll waits for the end of a move, so a long pause between polls would only delay the session.
+    private static final Duration PROGRESS_DELAY = Duration.ofMillis(200);
+
     /// The status of a queued request.
     /// @param pollDelay the delay before the next poll
     public record QueueStatus(LineInfo line, Duration pollDelay) {}
@@ -49,7 +54,7 @@ public final class QueueFeed implements Feed<Event> {
                 () -> {
                     StartResult result = starts.start(start);
                     if (result instanceof StartResult.Waiting waiting)
-                        return Optional.of(new QueueStatus(toInfo(waiting), waiting.retryAfter()));
+                        return Optional.of(new QueueStatus(toInfo(waiting), pollDelay(waiting)));
                     ended.accept(result);
                     return Optional.empty();
                 },
@@ -78,12 +83,26 @@ public final class QueueFeed implements Feed<Event> {
         return Optional.empty();
     }
 
-    private static LineInfo toInfo(StartResult.Waiting waiting) {
+    private static Duration pollDelay(StartResult.Waiting waiting) {
+        return waiting.reason().percentDone().isPresent() ? PROGRESS_DELAY : waiting.retryAfter();
+    }
+
+    /// Returns the whole status. The waiting page starts with it too, so that the page and its updates agree.
+    public static LineInfo toInfo(StartResult.Waiting waiting) {
+        PlacementStage stage = waiting.reason();
         return new LineInfo(
-                waiting.reason().word(),
-                waiting.reason().message(),
-                waiting.reason().queuePosition().orElse(null),
-                waiting.expected().map(ProblemResponses::toInfo).orElse(null));
+                stage.word(),
+                stage.sentence(),
+                stage.queuePosition().orElse(null),
+                waiting.expected().map(ProblemResponses::toInfo).orElse(null),
+                stage.message().toField(),
+                stage.percentDone().orElse(null),
+                actionsOf(stage));
+    }
+
+    private static List<String> actionsOf(PlacementStage stage) {
+        if (stage instanceof PlacementStage.HolderUnresponsive) return List.of("elsewhere");
+        return stage instanceof PlacementStage.HomeUnavailable ? List.of("replica") : List.of();
     }
 
     @Override

@@ -154,6 +154,13 @@ class FramePagesTest {
     }
 
     @Test
+    void the_frame_shows_a_moving_home_as_an_ordinary_start() {
+        signIn();
+        fixture.agent.waiting = new PlacementStage.MovingHome(40);
+        assertThat(text(enter("quiz"))).contains("One moment").doesNotContain("cannot be shown");
+    }
+
+    @Test
     void the_frame_shows_the_queue_and_polling_keeps_the_position() {
         signIn();
         fixture.agent.waiting = new PlacementStage.Queued(3);

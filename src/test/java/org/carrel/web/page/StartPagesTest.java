@@ -483,7 +483,7 @@ class StartPagesTest {
                 .contains("\"position\":3")
                 .contains("\"ticketUrl\":\"/tickets/faithful/default/" + ticket + "\"")
                 .contains("\"retryAfterSeconds\":2")
-                .contains("\"elsewhereUrl\":null");
+                .contains("\"actions\":[]");
         assertThat(fixture.agent.requests).allMatch(it -> it.ticket().value().equals(ticket));
         fixture.agent.waiting = null;
         assertThat(ada.send(TestRequest.get(place).navigation()).status()).isEqualTo(302);
@@ -503,12 +503,21 @@ class StartPagesTest {
     }
 
     @Test
+    void the_waiting_page_starts_with_the_progress_of_a_move() {
+        fixture.agent.waiting = new PlacementStage.MovingHome(40);
+        String place = header(ada.send(TestRequest.get("/app/faithful").navigation()), "Location");
+        assertThat(text(ada.send(TestRequest.get(place).navigation())))
+                .contains("\"kind\":\"moving-home\"", "\"percent\":40");
+    }
+
+    @Test
     void a_user_waiting_for_an_unreachable_node_can_start_on_another_node() {
         fixture.agent.waiting = new PlacementStage.HolderUnresponsive(List.of(new NodeName("n2")));
         String place = header(ada.send(TestRequest.get("/app/faithful").navigation()), "Location");
         assertThat(text(ada.send(TestRequest.get(place).navigation())))
                 .contains("\"kind\":\"holder-silent\"")
                 .contains("n2 may be running this session")
+                .contains("\"actions\":[\"elsewhere\"]")
                 .contains("\"elsewhereUrl\":\"" + place + "\\u0026carrel-elsewhere=1\"");
         assertThat(ada.send(TestRequest.get(place + "&carrel-elsewhere=1").navigation())
                         .status())

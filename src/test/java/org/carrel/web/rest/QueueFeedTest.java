@@ -47,6 +47,19 @@ class QueueFeedTest {
     }
 
     @Test
+    void each_status_has_its_own_progress_and_actions() throws Exception {
+        agent.waiting = new PlacementStage.MovingHome(40);
+        QueueFeed feed = follow();
+        assertThat(feed.next(Duration.ofSeconds(20)).orElseThrow().data())
+                .contains("\"kind\":\"moving-home\"", "\"percent\":40", "\"actions\":[]");
+        agent.waiting = new PlacementStage.HolderUnresponsive(List.of(FakeAgent.NODE));
+        assertThat(feed.next(Duration.ofSeconds(20)).orElseThrow().data())
+                .contains("\"actions\":[\"elsewhere\"]")
+                .doesNotContain("percent");
+        feed.close();
+    }
+
+    @Test
     void closing_the_feed_early_leaves_the_queue() throws Exception {
         agent.waiting = new PlacementStage.Queued(1);
         QueueFeed feed = follow();
