@@ -46,7 +46,7 @@ export function sessionTable(label, titleOf) {
     columns: [OWNER, column("app", { value: titleOf, cell: appCell }), NODE, { ...STATE, cell: stateCell }, SINCE, CPU, MEMORY, USED, stops],
     sort: "owner",
     filter: t("admin.filter"),
-    keywords: ({ owner, app, state, id }) => `${owner} ${app} ${state} ${id}`,
+    keywords: ({ owner, app, state, id, project = "" }) => `${owner} ${app} ${state} ${id} ${project}`,
     count: (total) => n("admin.count", total),
     empty: t("admin.none"),
     actions: (session) => [

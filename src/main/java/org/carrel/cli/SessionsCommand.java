@@ -126,6 +126,8 @@ final class SessionsCommand extends ApiCommand {
         List<String> titles = new ArrayList<>(
                 List.of("ID", "APP", "NAME", "STATE", "SINCE", "CPU", "MEMORY", "LAST USE", "NODE", "ADDRESS"));
         if (all) titles.add(1, "OWNER");
+        boolean hasProjects = sessions.stream().anyMatch(session -> session.project() != null);
+        if (hasProjects) titles.add("PROJECT");
         List<List<String>> rows = new ArrayList<>();
         for (SessionInfo session : sessions) {
             List<String> row = new ArrayList<>(List.of(
@@ -146,6 +148,7 @@ final class SessionsCommand extends ApiCommand {
                             ? Optional.ofNullable(session.reason()).orElse("")
                             : session.job() != null ? "-" : client.address().absolute(session.url())));
             if (all) row.add(1, session.owner());
+            if (hasProjects) row.add(Optional.ofNullable(session.project()).orElse("-"));
             rows.add(row);
         }
         printTable(titles, rows);

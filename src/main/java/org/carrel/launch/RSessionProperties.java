@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 
 /// The status properties of an RStudio `rsession` process. Each property is one file in `session-*/properites` (sic).
@@ -20,10 +21,31 @@ import java.util.Optional;
 /// @param state `saved` after the session has saved its state
 /// @param suspended when the session last began to save its state, in UTC without a zone. After the user returns, the
 ///     value is `not-a-date-time`.
-public record RSessionProperties(String running, String executing, String lastUsed, String state, String suspended) {
+/// @param project the directory of the open project, or `none`
+public record RSessionProperties(
+        String running, String executing, String lastUsed, String state, String suspended, String project) {
+    /// The names of the files, in the order of this record's fields. `report.sh` copies the same files.
+    public static final List<String> FILES =
+            List.of("running", "executing", "last-used", "activity_state", "suspend_timestamp", "project");
+
+    private static final String NO_PROJECT = "none";
+    private static final int MAX_PROJECT_LENGTH = 200;
     private static final String SAVED = "saved";
     /// The tolerance for comparing times. Some of RStudio's property files truncate times to whole seconds.
     private static final Duration TIME_TOLERANCE = Duration.ofSeconds(1);
+
+    /// @param values the contents of `FILES`, in that order. Further values are ignored
+    public static RSessionProperties of(List<String> values) {
+        return new RSessionProperties(
+                values.get(0), values.get(1), values.get(2), values.get(3), values.get(4), values.get(5));
+    }
+
+    /// Returns the open project in a form that is safe to display. The user controls the file's content.
+    public Optional<String> openProject() {
+        if (!isRunning() || project.isBlank() || project.equals(NO_PROJECT)) return Optional.empty();
+        String start = project.substring(0, Math.min(project.length(), MAX_PROJECT_LENGTH));
+        return Optional.of(start.replaceAll("\\p{Cc}", "?"));
+    }
 
     public boolean isRunning() {
         return running.equals("1");

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Reports whether R is working or saving, until the parent exits. Carrel cannot read the user's home, so it gets a
+# Reports R's activity and its open project, until the parent exits. Carrel cannot read the user's home, so it gets a
 # copy of RStudio's status files (StateFiles).
 #   report.sh PARENT_PID RUN_DIRECTORY SOCKET
 # The stop signals are ignored, because Carrel must see that R is still saving.
@@ -43,7 +43,8 @@ copy_state() {
         [ -d "$source" ] || continue
         copy=$run/state${source#"$sessions"}
         [ -d "$copy" ] || mkdir -p "$copy"
-        for name in running executing last-used activity_state suspend_timestamp; do
+        # These are the files that RSessionProperties reads.
+        for name in running executing last-used activity_state suspend_timestamp project; do
             read_property "$source" "$name"
             update "$copy/$name" "$line"
         done

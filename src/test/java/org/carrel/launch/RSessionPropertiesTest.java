@@ -2,6 +2,8 @@ package org.carrel.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +13,21 @@ class RSessionPropertiesTest {
             Instant.parse("2026-12-22T17:50:09Z").toEpochMilli() + 604 + ".000000";
 
     private static boolean saves(String running, String state, String suspended) {
-        return new RSessionProperties(running, "0", START_TIME, state, suspended).isSaving();
+        return new RSessionProperties(running, "0", START_TIME, state, suspended, "none").isSaving();
+    }
+
+    @Test
+    void a_session_with_its_own_server_reports_every_property() throws Exception {
+        assertThat(Files.readString(Path.of("src/main/resources/session/kind/rstudio/report.sh")))
+                .contains("for name in " + String.join(" ", RSessionProperties.FILES) + "; do");
+    }
+
+    @Test
+    void only_a_running_session_has_an_open_project() {
+        assertThat(new RSessionProperties("1", "0", "", "", "", "~/thesis").openProject())
+                .contains("~/thesis");
+        assertThat(new RSessionProperties("0", "0", "", "", "", "~/thesis").openProject())
+                .isEmpty();
     }
 
     @Test

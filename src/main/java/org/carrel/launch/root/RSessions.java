@@ -60,7 +60,7 @@ public final class RSessions {
             for d in session-*/properites; do
               [ -d "$d" ] || continue
               n=$((n+1)); [ $n -le 100 ] || break
-              for p in running executing last-used activity_state suspend_timestamp "" project; do
+              for p in FILES ""; do
                 v=
                 if [ -z "$p" ]; then v=$(stat -c %Y "$d/executing" 2>/dev/null)
                 elif [ -f "$d/$p" ]; then read -r v < "$d/$p"; fi
@@ -68,8 +68,7 @@ public final class RSessions {
               done
               printf '\\n'
             done
-            """;
-    private static final String NO_PROJECT = "none";
+            """.replace("FILES", String.join(" ", RSessionProperties.FILES));
     /// How far a timestamp may be in the future, for example because of a file server's clock.
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
@@ -275,28 +274,23 @@ public final class RSessions {
         Instant last = Instant.MIN;
         for (String line : lines) {
             String[] fields = line.split("\t", -1);
-            if (fields.length != 8) continue;
-            RSessionProperties properties =
-                    new RSessionProperties(fields[0], fields[1], fields[2], fields[3], fields[4]);
+            // The properties are followed by the modification time of `executing`, and by a final tab.
+            int count = RSessionProperties.FILES.size();
+            if (fields.length != count + 2) continue;
+            RSessionProperties properties = RSessionProperties.of(List.of(fields));
             if (!properties.isRunning()) continue;
-            Optional<Instant> used = Stream.concat(properties.startedAt().stream(), seconds(fields[5]))
+            Optional<Instant> used = Stream.concat(properties.startedAt().stream(), seconds(fields[count]))
                     .filter(time -> !time.isAfter(now.plus(MAX_CLOCK_SKEW)))
                     .max(Comparator.naturalOrder());
             if (used.orElse(Instant.EPOCH).isBefore(last)) continue;
             last = used.orElse(Instant.EPOCH);
-            Optional<String> project = Optional.of(fields[6]).filter(it -> !it.isBlank() && !it.equals(NO_PROJECT));
-            newest = Optional.of(new Activity(
-                    properties.isExecuting(), properties.isSaving(), used, project.map(RSessions::printable)));
+            newest = Optional.of(
+                    new Activity(properties.isExecuting(), properties.isSaving(), used, properties.openProject()));
         }
         return newest;
     }
 
     private static Stream<Instant> seconds(String text) {
         return text.matches("[0-9]{1,11}") ? Stream.of(Instant.ofEpochSecond(Long.parseLong(text))) : Stream.empty();
-    }
-
-    private static String printable(String text) {
-        String cut = text.length() > 200 ? text.substring(0, 200) : text;
-        return cut.replaceAll("\\p{Cntrl}", "?");
     }
 }

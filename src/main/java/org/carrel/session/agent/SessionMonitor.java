@@ -50,6 +50,7 @@ import org.carrel.launch.LocalProcesses.Activity;
 import org.carrel.launch.Usage;
 import org.carrel.session.WeeklyHours;
 import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.KindDriver.Status;
 import org.carrel.session.kind.SafeStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -227,7 +228,13 @@ final class SessionMonitor implements AutoCloseable {
 
     /// @param pageInNanos see `SleepRules.pageInNanos`
     private record Measurement(
-            Depth depth, Usage usage, long pageInNanos, boolean working, Optional<Activity> activity, long nanos) {}
+            Depth depth,
+            Usage usage,
+            long pageInNanos,
+            boolean working,
+            Optional<Activity> activity,
+            Optional<String> project,
+            long nanos) {}
 
     private void sample() throws InterruptedException {
         Instant startedAt = agentContext.now();
@@ -271,7 +278,8 @@ final class SessionMonitor implements AutoCloseable {
 
     private Measurement measure(SampleTarget target, Depth depth) throws IOException {
         if (depth == Depth.NONE)
-            return new Measurement(depth, target.runtime().usage().orElseThrow(), 0, false, Optional.empty(), 0);
+            return new Measurement(
+                    depth, target.runtime().usage().orElseThrow(), 0, false, Optional.empty(), Optional.empty(), 0);
         Optional<Launcher> launcher = agentContext.launcher(target.workload().handle());
         if (launcher.isEmpty()) throw new IOException("this node has no launcher that can monitor the session");
         if (target.onEngine().filter(it -> !it.isConnected()).isPresent())
@@ -282,9 +290,11 @@ final class SessionMonitor implements AutoCloseable {
         Optional<Sleeper> sleeper = target.runtime().sleeper();
         long pageInNanos = sleeper.isPresent() ? sleeper.get().measure() : 0;
         Optional<Activity> activity = agentContext.activity(target.workload().handle());
-        boolean working = depth == Depth.FULL && isWorking(target)
-                || activity.filter(Activity::working).isPresent();
-        return new Measurement(depth, usage, pageInNanos, working, activity, System.nanoTime());
+        Status status = depth == Depth.FULL ? status(target) : Status.UNKNOWN;
+        boolean working =
+                status.isWorking() || activity.filter(Activity::working).isPresent();
+        Optional<String> project = activity.flatMap(Activity::project).or(status::project);
+        return new Measurement(depth, usage, pageInNanos, working, activity, project, System.nanoTime());
     }
 
     /// RStudio can fall back to a safe start whenever it starts another R.
@@ -311,20 +321,20 @@ final class SessionMonitor implements AutoCloseable {
                 .isPresent();
     }
 
-    private boolean isWorking(SampleTarget target) {
-        if (target.session().isJob()) return true;
+    private Status status(SampleTarget target) {
+        if (target.session().isJob()) return new Status(true, Optional.empty());
         KindDriver driver = agentContext.kinds().get(target.session().kind());
-        if (driver == null) return false;
+        if (driver == null) return Status.UNKNOWN;
         try {
             SessionRecord record = target.runtime().record();
-            return driver.isWorking(record.served(), agentContext.stateFiles(record));
+            return driver.status(record.served(), agentContext.stateFiles(record));
         } catch (IOException e) {
             // The session did not report its activity, so CPU usage alone decides whether it is busy.
             log.debug(
                     "could not check whether a session is busy session={} cause={}",
                     target.session().id(),
                     e.toString());
-            return false;
+            return Status.UNKNOWN;
         }
     }
 
@@ -434,10 +444,16 @@ final class SessionMonitor implements AutoCloseable {
                         runtime.connections(),
                         lastInput,
                         withTimeLimit(target, verdict, now),
-                        measurement.activity().flatMap(Activity::project))
+                        project(session, measurement))
                 .with(stopEffect(session, measurement.working()))
                 .withSafeStart(runtime.safeStart())
                 .withOutdated(runtime.isOutdated());
+    }
+
+    /// A sleeping session is not asked, and cannot have opened another project.
+    private Optional<String> project(Session session, Measurement measurement) {
+        if (measurement.depth() == Depth.FULL) return measurement.project();
+        return Optional.ofNullable(samples.get(session.id())).flatMap(Sample::project);
     }
 
     private static Message reason(Session session, IdleVerdict.Stop stop) {

@@ -139,6 +139,17 @@ public interface KindDriver {
         return false;
     }
 
+    /// @param isWorking see `KindDriver.isWorking`
+    /// @param project the directory of the open project, for display
+    record Status(boolean isWorking, Optional<String> project) {
+        public static final Status UNKNOWN = new Status(false, Optional.empty());
+    }
+
+    /// Asks the app for everything that it reports in a sample. Only a kind that has projects overrides this method.
+    default Status status(RunningSession served, StateFiles files) throws IOException {
+        return new Status(isWorking(served, files), Optional.empty());
+    }
+
     /// Returns whether the app is saving its state before it exits. Such an app is given time to finish.
     default boolean isSaving(RunningSession served, StateFiles files) throws IOException {
         return false;

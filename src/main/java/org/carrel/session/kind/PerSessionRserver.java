@@ -2,7 +2,9 @@ package org.carrel.session.kind;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,10 +121,17 @@ final class PerSessionRserver {
         return System.getProperty("user.name", "");
     }
 
-    /// Returns whether R is executing code, according to RStudio's state files. Code that is only waiting also
-    /// counts as executing.
-    static boolean isWorking(StateFiles files) throws IOException {
-        return properties(files).anyMatch(RSessionProperties::isExecuting);
+    /// Returns whether R is executing code, and its open project, according to RStudio's state files. Code that is
+    /// only waiting also counts as executing.
+    static KindDriver.Status status(StateFiles files) throws IOException {
+        List<RSessionProperties> running =
+                properties(files).filter(RSessionProperties::isRunning).toList();
+        return new KindDriver.Status(
+                running.stream().anyMatch(RSessionProperties::isExecuting),
+                running.stream()
+                        .max(Comparator.comparing(
+                                (RSessionProperties it) -> it.startedAt().orElse(Instant.EPOCH)))
+                        .flatMap(RSessionProperties::openProject));
     }
 
     /// Returns whether R has exited more than once. A single exit may be a restart that a project has asked for.
@@ -151,11 +160,8 @@ final class PerSessionRserver {
         return all.keySet().stream()
                 .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
                 .distinct()
-                .map(session -> new RSessionProperties(
-                        value.apply(session + "running"),
-                        value.apply(session + "executing"),
-                        value.apply(session + "last-used"),
-                        value.apply(session + "activity_state"),
-                        value.apply(session + "suspend_timestamp")));
+                .map(session -> RSessionProperties.of(RSessionProperties.FILES.stream()
+                        .map(name -> value.apply(session + name))
+                        .toList()));
     }
 }

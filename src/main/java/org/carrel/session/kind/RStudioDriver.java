@@ -313,11 +313,15 @@ public final class RStudioDriver implements KindDriver {
         return Files.isExecutable(DEFAULT_PROGRAM) ? Optional.of(DEFAULT_PROGRAM) : installedPrograms.find(PROGRAM);
     }
 
-    /// Returns whether R is executing code. For a session of an attached RStudio Server, the result is always
-    /// false, because the launcher detects such a session's activity.
+    /// For a session of an attached RStudio Server, the launcher reads the status instead.
+    @Override
+    public Status status(RunningSession served, StateFiles files) throws IOException {
+        return isAttached(served) ? Status.UNKNOWN : PerSessionRserver.status(files);
+    }
+
     @Override
     public boolean isWorking(RunningSession served, StateFiles files) throws IOException {
-        return !isAttached(served) && PerSessionRserver.isWorking(files);
+        return status(served, files).isWorking();
     }
 
     @Override

@@ -28,8 +28,8 @@ class RSessionsTest {
                 startTime,
                 "running",
                 "not-a-date-time",
-                executed.length > 1 ? executed[1] : "",
                 project,
+                executed.length > 1 ? executed[1] : "",
                 "");
     }
 

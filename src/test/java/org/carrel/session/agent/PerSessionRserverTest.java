@@ -163,6 +163,26 @@ class PerSessionRserverTest {
     }
 
     @Test
+    void a_sample_has_the_open_project() throws Exception {
+        RStudioServerDouble.assumeDouble();
+        try (Agent agent = bench.open()) {
+            SessionId id = start(agent, SessionKey.DEFAULT_NAME);
+            page(agent, id).type("x <- \"started\"");
+            Path active = bench.launcher
+                    .home(new UserId("ada"))
+                    .resolve(".local/share/rstudio-apps/rstudio/rstudio/sessions/active");
+            try (var sessions = Files.newDirectoryStream(active, "session-*")) {
+                for (Path session : sessions) Files.writeString(session.resolve("properites/project"), "~/thesis");
+            }
+            Await.until(
+                    "the project is reported",
+                    () -> agent.current().sample(id).flatMap(Sample::project).equals(Optional.of("~/thesis")));
+            assertThat(agent.stopAll(new End.Stopped("ada"), Duration.ofSeconds(40)))
+                    .isZero();
+        }
+    }
+
+    @Test
     void only_the_first_app_resumes_the_state_that_all_apps_shared_in_0_10_0() throws Exception {
         RStudioServerDouble.assumeDouble();
         try (Agent agent = bench.open()) {
