@@ -215,6 +215,28 @@ class ClusterPageInBrowserTest {
         assertThat(Chromium.accessibilityViolations(page.mainFrame())).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"LIGHT, 1280", "DARK, 390"})
+    void homes_and_moves_are_shown_accessibly(ColorScheme scheme, int width) throws IOException {
+        String report = """
+                {"local": true, "automaticMovesOff": "the setting is off",
+                 "nodes": [{"node": "n1", "homes": 12, "replicas": 1}],
+                 "moves": [{"user": "ada", "state": "copying", "percent": 40, MOVE},
+                           {"user": "ben", "state": "done", "reason": "full", MOVE},
+                           {"user": "cy", "state": "failed", "problem": "<b>x</b> is unreadable", MOVE}]}
+                """.replace("MOVE", "\"from\": \"n1\", \"to\": \"n2\", \"bytes\": 9, \"at\": \"2026-12-01T09:00:00Z\"");
+        page.route("**/api/v1/home-moves", route -> route.fulfill(new Route.FulfillOptions().setBody(report)));
+        page.setViewportSize(width, 800);
+        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+        open();
+        assertThat(card("n1").locator(".node-homes")).hasText("12 homes · 1 replica");
+        assertThat(page.locator(".home-moves > .hint")).containsText("the setting is off");
+        assertThat(page.locator("td.c-outcome"))
+                .hasText(new String[] {"40 %", "Moved because n1 was full", "Not moved: <b>x</b> is unreadable"});
+        assertThat((int) page.evaluate("document.documentElement.scrollWidth")).isLessThanOrEqualTo(width);
+        assertThat(Chromium.accessibilityViolations(page.mainFrame())).isEmpty();
+    }
+
     /// Returns when the page has drawn its dots and follows the events.
     private void open() {
         page.navigate(portal.url("/cluster"));

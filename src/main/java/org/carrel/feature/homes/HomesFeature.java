@@ -70,6 +70,8 @@ import org.carrel.feature.homes.service.ReplicaCalls;
 import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.homes.service.Replicator;
 import org.carrel.feature.homes.service.UnflushedHomes;
+import org.carrel.feature.homes.web.HomeMoveReport;
+import org.carrel.feature.homes.web.HomeMoveResources;
 import org.carrel.feature.homes.web.HomeResources;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.ProcessLauncher;
@@ -163,6 +165,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         openCaretaker(node, node.closer, running.cluster().views, Optional.empty(), Optional.empty())
                 .start();
         addRoutes(node, running, Optional.empty());
+        running.web().addRoutes(HomeMoveResources.ofSharedHomes().routes());
     }
 
     private static void startLocal(
@@ -207,6 +210,14 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         node.extensions.provide(HomeMover.class, new FolderMoves(homes, service, launcher.copies(), node.time));
         replicas.ifPresent(it -> node.extensions.provide(ReplicaService.class, it));
         addRoutes(node, running, Optional.of(service));
+        service.auditWith(node.audit);
+        HomeMoveReport report = new HomeMoveReport(
+                registry::all,
+                registry.history()::all,
+                node.extensions.require(HomeMobility.class)::reasonNotToMove,
+                cluster.views,
+                cluster.nodes);
+        running.web().addRoutes(new HomeMoveResources(Optional.of(report)).routes());
     }
 
     private static void startAutomaticMoves(

@@ -90,6 +90,8 @@ import org.carrel.feature.fronts.service.FrontConnectionList;
 import org.carrel.feature.fronts.web.ConnectionResources;
 import org.carrel.feature.homes.service.HomeService;
 import org.carrel.feature.homes.service.Replicas;
+import org.carrel.feature.homes.web.HomeMoveReport;
+import org.carrel.feature.homes.web.HomeMoveResources;
 import org.carrel.feature.homes.web.HomeResources;
 import org.carrel.feature.load.LoadResources;
 import org.carrel.feature.notices.NoticeResources;
@@ -342,6 +344,9 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(new QuotaResources(agent, agent, usage::timeByUser, grants, people, audited::add).routes());
         routes.addAll(new HomeResources(Optional.of(homes), replicas, _ -> {}, this::at, agent, people, audited::add)
                 .routes());
+        HomeMoveReport moves =
+                new HomeMoveReport(new StubHomeService()::locations, Map::of, Optional::empty, agent, this::at);
+        routes.addAll(new HomeMoveResources(Optional.of(moves)).routes());
         routes.addAll(new MachineResources(pools, agent, audited::add, eventStreams).routes());
         routes.addAll(new PoolResources(pools, audited::add).routes());
         routes.addAll(ledger.routes());

@@ -41,6 +41,14 @@ public final class HomeCalls {
             HomeMessages.MaybeMove.class,
             (server, _, request) -> HomeMessages.MaybeMove.of(homes(server).latest(Owner.parse(request.user()))));
 
+    static final NodeCall<Nothing, HomeMessages.Overview> OVERVIEW = new NodeCall<>(
+            "/v1/home/overview",
+            GATEWAYS,
+            AGENTS,
+            Nothing.class,
+            HomeMessages.Overview.class,
+            (server, _, _) -> HomeMessages.Overview.of(homes(server).overview()));
+
     /// A user's new home node sends this call to the previous home node to start the transfer.
     public static final NodeCall<HomeMessages.Open, HomeMessages.Opened> OPEN = new NodeCall<>(
             "/v1/home/open",
@@ -90,6 +98,7 @@ public final class HomeCalls {
     public static void addTo(NodeProtocol protocol) {
         protocol.add(LOCATIONS, FETCH, LATEST, BRING, OPEN, PROGRESS, PIECE, COMMIT, CANCEL, ARRIVED);
         RemoteMovePlanner.addTo(protocol);
+        protocol.add(OVERVIEW);
         protocol.addClient(HomeService.class, "local home directories", RemoteHomes::new);
     }
 

@@ -63,6 +63,23 @@ public final class HomeMessages {
 
     public record Fetch(String user, boolean files) {}
 
+    record Overview(List<Move> moves, @Nullable Integer replicas) {
+        static Overview of(HomeService.Overview overview) {
+            return new Overview(
+                    overview.moves().stream().map(Move::of).toList(),
+                    overview.replicas().orElse(null));
+        }
+
+        HomeService.Overview overview() {
+            return new HomeService.Overview(
+                    moves.stream()
+                            .limit(HomeService.Overview.MAX_MOVES)
+                            .map(Move::move)
+                            .toList(),
+                    Optional.ofNullable(replicas));
+        }
+    }
+
     public record OfUser(String user) {}
 
     /// Requests a move that is not manual.

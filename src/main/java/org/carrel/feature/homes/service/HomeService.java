@@ -3,6 +3,7 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.cluster.store.BucketDigests;
@@ -53,6 +54,17 @@ public interface HomeService {
     /// Returns the latest move of the user's home directory to this node. The node forgets its moves when it
     /// restarts.
     Optional<Move> latest(Owner user) throws IOException, InterruptedException;
+
+    /// Returns what only this node knows of its moves and replicas. Carrel 0.17.0 lacks this call.
+    default Overview overview() throws IOException, InterruptedException {
+        return new Overview(List.of(), Optional.empty());
+    }
+
+    /// @param moves the running and failed moves to this node
+    /// @param replicas how many replicas of other nodes' homes this node stores, or empty if it accepts none
+    record Overview(List<Move> moves, Optional<Integer> replicas) {
+        public static final int MAX_MOVES = 100;
+    }
 
     /// Begins a move on the source node, which then refuses new sessions that would use the home. If the destination
     /// makes no call for a minute, the move is canceled.

@@ -2,14 +2,17 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.carrel.base.Loop;
+import org.carrel.base.audit.Audit;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.home.StoredCopy;
@@ -152,6 +155,12 @@ final class IncomingMoves implements AutoCloseable {
     }
 
     private void recordInHistory(Move move, Arrival arrival, HomeLocations.Entry entry) {
+        if (arrival.reason() != MoveReason.MANUAL)
+            parts.audit.note(Audit.Entry.of(Audit.EventType.HOME_MOVE, "carrel", Audit.Entry.OK)
+                    .with("owner", move.user())
+                    .with("source", move.from().map(NodeName::value).orElse("none"))
+                    .with("node", move.to())
+                    .with("reason", arrival.reason().word()));
         try {
             parts.registry.history().record(move, arrival.reason(), entry.version(), arrival.bytes());
         } catch (IOException refused) {
@@ -201,6 +210,20 @@ final class IncomingMoves implements AutoCloseable {
         synchronized (moves) {
             return Optional.ofNullable(moves.get(user));
         }
+    }
+
+    /// Returns the running moves, and then the failed moves. The latest updates come first, so that the limit leaves
+    /// out moves that still wait for their turn.
+    List<Move> unfinished() {
+        List<Move> all;
+        synchronized (moves) {
+            all = List.copyOf(moves.values());
+        }
+        return all.reversed().stream()
+                .filter(move -> move.state() != Move.State.DONE)
+                .sorted(Comparator.comparing((Move move) -> move.state() == Move.State.FAILED))
+                .limit(HomeService.Overview.MAX_MOVES)
+                .toList();
     }
 
     @Override

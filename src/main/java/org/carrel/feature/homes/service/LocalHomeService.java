@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.carrel.base.audit.Audit;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.placement.HomeLocations;
@@ -42,6 +43,11 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         parts.isAutomatic = isAutomatic;
     }
 
+    /// Records the moves that are not manual. The REST API records a manual move, with the administrator's name.
+    public void auditWith(Audit audit) {
+        parts.audit = audit;
+    }
+
     @Override
     public HomeLocations locations() {
         return registry.all();
@@ -65,6 +71,16 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     @Override
     public Optional<Move> latest(Owner user) {
         return incoming.latest(user);
+    }
+
+    @Override
+    public Overview overview() throws IOException {
+        Optional<Replicator> replicator = parts.replicator;
+        if (replicator.isEmpty()) return new Overview(incoming.unfinished(), Optional.empty());
+        long replicas = replicator.get().replicas().stored().replicas().stream()
+                .filter(replica -> !replica.home().equals(registry.me()))
+                .count();
+        return new Overview(incoming.unfinished(), Optional.of((int) replicas));
     }
 
     @Override

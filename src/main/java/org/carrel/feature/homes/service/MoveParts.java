@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.carrel.base.audit.Audit;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
@@ -25,6 +26,7 @@ final class MoveParts {
     final Nodes nodes;
     final InstantSource time;
     volatile Optional<Replicator> replicator = Optional.empty();
+    volatile Audit audit = Audit.NONE;
     volatile LongSupplier spareBytes = () -> Long.MAX_VALUE;
     volatile BooleanSupplier isAutomatic = () -> true;
 

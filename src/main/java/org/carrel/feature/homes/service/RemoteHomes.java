@@ -8,6 +8,7 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.model.MoveReason;
+import org.carrel.peer.rpc.NodeMessages.Nothing;
 import org.carrel.peer.rpc.RemoteNode;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,11 @@ public record RemoteHomes(RemoteNode node) implements HomeService {
     public Optional<Move> latest(Owner user) throws IOException, InterruptedException {
         return node.callAndDecode(
                 HomeCalls.LATEST, new HomeMessages.OfUser(user.value()), TIMEOUT, HomeMessages.MaybeMove::present);
+    }
+
+    @Override
+    public Overview overview() throws IOException, InterruptedException {
+        return node.callAndDecode(HomeCalls.OVERVIEW, new Nothing(), TIMEOUT, HomeMessages.Overview::overview);
     }
 
     @Override
