@@ -23,6 +23,7 @@ import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.carrel.api.DrainItem;
 import org.carrel.base.http.RequestId;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.view.NodeFacts;
@@ -759,6 +760,25 @@ class CommandsTest {
         assertThat(server.fixture.agent.current().nodes().getFirst().draining()).isFalse();
         assertThat(run("drain", "n9")).isEqualTo(4);
         assertThat(run("drain", "../x")).isEqualTo(2);
+    }
+
+    @Test
+    void a_drain_names_the_users_who_have_to_wait() throws Exception {
+        environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
+        assertThat(run("drain", "n1")).isZero();
+        assertThat(output()).contains("users: ada", "automatic moves are off", "Evacuate the node.");
+    }
+
+    @Test
+    void an_evacuation_succeeds_only_when_the_machine_can_be_removed() throws Exception {
+        environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
+        server.fixture.drains.left = List.of(DrainItem.of("folders", List.of("lab"), "pinned", "Move the folder."));
+        assertThat(run("drain", "n1", "--evacuate")).isEqualTo(5);
+        assertThat(output()).contains("n1 cannot be removed yet.", "folders: lab", "Move the folder.");
+        assertThat(server.fixture.agent.current().nodes().getFirst().draining()).isTrue();
+        server.fixture.drains.left = List.of();
+        assertThat(run("drain", "n1", "--evacuate")).isZero();
+        assertThat(output()).contains("n1 can be removed.");
     }
 
     @Test

@@ -222,6 +222,18 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
                 .collect(Collectors.toSet());
     }
 
+    /// An unprotected folder's files stay behind if the settings name another node.
+    @Override
+    public List<GroupFolder> foldersHere() {
+        boolean isLocal = node.settings.storage().sharedHomes().isEmpty();
+        return writable().stream()
+                .filter(it -> isPinned(it)
+                        || folders.location(it).equals(Optional.of(me))
+                        || isLocal && Files.exists(folders.directory(it)))
+                .map(FolderSettings::folder)
+                .toList();
+    }
+
     @Override
     public boolean isPinned(Owner owner) {
         return find(owner).filter(this::isPinned).isPresent();

@@ -66,6 +66,7 @@ import org.carrel.feature.homes.service.MachineShutdown;
 import org.carrel.feature.homes.service.MoveAdviser;
 import org.carrel.feature.homes.service.MovePlanner;
 import org.carrel.feature.homes.service.OtherNodesHomeProblems;
+import org.carrel.feature.homes.service.RemoteDrainService;
 import org.carrel.feature.homes.service.ReplicaCalls;
 import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.homes.service.Replicator;
@@ -112,6 +113,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     public void addCalls(NodeProtocol protocol) {
         HomeCalls.addTo(protocol);
         ReplicaCalls.addTo(protocol);
+        RemoteDrainService.addTo(protocol);
         protocol.add(LegacyHomes.CALL);
     }
 
@@ -164,6 +166,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     private static void startShared(NodeContext node, RunningNode running) {
         openCaretaker(node, node.closer, running.cluster().views, Optional.empty(), Optional.empty())
                 .start();
+        DrainSetup.startShared(node, running);
         addRoutes(node, running, Optional.empty());
         running.web().addRoutes(HomeMoveResources.ofSharedHomes().routes());
     }
@@ -208,6 +211,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         homes.setStarting(false);
         node.extensions.provide(HomeService.class, service);
         node.extensions.provide(HomeMover.class, new FolderMoves(homes, service, launcher.copies(), node.time));
+        DrainSetup.startLocal(node, closer, running, homes, replicas);
         replicas.ifPresent(it -> node.extensions.provide(ReplicaService.class, it));
         addRoutes(node, running, Optional.of(service));
         service.auditWith(node.audit);

@@ -399,6 +399,11 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         drain.set(on);
     }
 
+    /// Adds a listener that runs after each undrain, before the caller gets the response.
+    public void onUndrain(Runnable listener) {
+        drain.onUndrain(listener);
+    }
+
     @Override
     public Metadata change(Metadata.Change change) throws IOException {
         Metadata before = metadata.current();

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
@@ -24,6 +25,7 @@ final class NodeDrain {
     private final AgentContext agentContext;
     private final ViewPublisher viewPublisher;
     private final AgentEventLoop eventLoop;
+    private final List<Runnable> undrainListeners = new CopyOnWriteArrayList<>();
 
     NodeDrain(AgentContext agentContext, ViewPublisher viewPublisher, AgentEventLoop eventLoop) {
         this.agentContext = agentContext;
@@ -59,10 +61,15 @@ final class NodeDrain {
                     e.toString());
         }
         eventLoop.request(new NodeEvent.Drain(on));
+        if (!on) undrainListeners.forEach(Runnable::run);
         log.info(
                 "changed this node's drain state node={} draining={}",
                 agentContext.settings().node(),
                 on);
+    }
+
+    void onUndrain(Runnable listener) {
+        undrainListeners.add(listener);
     }
 
     /// See `Agent.stopAcceptingSessions`.

@@ -483,7 +483,8 @@ final class SessionMonitor implements AutoCloseable {
             return Optional.empty();
         return Optional.of(new IdleVerdict.Stop(Message.of(
                 "end.drained",
-                "the server is being drained: the session was suspended and will resume when" + " you open it again")));
+                "the server is being drained: the session was suspended, and can resume as soon as a server with your"
+                        + " files is available")));
     }
 
     private Optional<IdleVerdict> visitorLeftVerdict(SampleTarget target, ActivitySignals useSignals, Instant now) {

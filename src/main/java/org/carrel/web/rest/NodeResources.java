@@ -136,7 +136,7 @@ public record NodeResources(
     }
 
     /// Waits while the node in the request's path may be one that has just started and is not listed yet.
-    static void awaitListed(ApiCall apiCall, Views views, Nodes nodes) throws InterruptedException {
+    public static void awaitListed(ApiCall apiCall, Views views, Nodes nodes) throws InterruptedException {
         JoinWait joinWait = nodes.joinWait();
         String name = apiCall.pathParameter("name");
         joinWait.awaitWhile(() -> NotFoundErrors.findNode(views.current(), name).isEmpty() && joinWait.hasUnlisted());

@@ -88,10 +88,12 @@ import org.carrel.feature.folders.FolderResources;
 import org.carrel.feature.folders.FolderSettings;
 import org.carrel.feature.fronts.service.FrontConnectionList;
 import org.carrel.feature.fronts.web.ConnectionResources;
+import org.carrel.feature.homes.service.DrainService;
 import org.carrel.feature.homes.service.HomeService;
 import org.carrel.feature.homes.service.Replicas;
 import org.carrel.feature.homes.web.HomeMoveReport;
 import org.carrel.feature.homes.web.HomeMoveResources;
+import org.carrel.feature.homes.web.DrainResources;
 import org.carrel.feature.homes.web.HomeResources;
 import org.carrel.feature.load.LoadResources;
 import org.carrel.feature.notices.NoticeResources;
@@ -168,6 +170,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     /// Each user's session time in the current week.
     public final Map<String, Duration> usedThisWeek = new ConcurrentHashMap<>();
     private final HomeService homes = new StubHomeService();
+    public final StubDrainService drains = new StubDrainService();
     private final Replicas replicas = new StubHomeReplicas();
     private final BackupService backups = new StubBackupService();
     private final FakeConnections connections = new FakeConnections();
@@ -328,6 +331,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                         (app, replicaCount) -> launched(replicaCount), agent, agent, audited::add, eventStreams)
                 .routes());
         routes.addAll(new ConnectionResources(this::at, agent, audited::add).routes());
+        routes.addAll(new DrainResources(agent, this::at, _ -> drains.status(), audited::add).routes());
         routes.addAll(new NodeResources(
                         agent,
                         nodes,
@@ -407,6 +411,11 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
             public void drain(boolean on) throws IOException, InterruptedException {
                 if (unreachable) super.drain(on);
                 else agent.drain(on);
+            }
+
+            @Override
+            public <T> T api(Class<T> type) throws IOException {
+                return type == DrainService.class ? type.cast(drains) : super.api(type);
             }
 
             @Override

@@ -35,7 +35,7 @@ public final class BackupScope {
                     "agent/runs",
                     "agent/outbox",
                     "agent/tls-in-use.pem",
-                    "home/unflushed",
+                    "home/{unflushed,evacuation}",
                     // These are half-written files.
                     "*/.*.new",
                     "publishing/**.new",

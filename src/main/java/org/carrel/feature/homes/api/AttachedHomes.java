@@ -10,6 +10,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.GroupFolder;
 
 /// The homes that sessions use in addition to their own: the writable group folders.
 public interface AttachedHomes {
@@ -21,6 +22,9 @@ public interface AttachedHomes {
 
     /// Returns whether the settings keep the home on this node.
     boolean isPinned(Owner owner);
+
+    /// Returns the writable folders that depend on this node, including those that are not protected.
+    List<GroupFolder> foldersHere();
 
     long measureBytes(Owner owner) throws IOException, InterruptedException;
 

@@ -62,7 +62,7 @@ final class HeldCopies {
             // An administrator has deleted the directory.
             if (!held.exists()) parts.copies().relabel(held, HomeLabel.NONE);
             Optional<Owner> recipient =
-                    owners.recipientOf(held).filter(_ -> held.exists() && !isLocalSnapshot(held.label()));
+                    owners.recipientOf(held).filter(_ -> held.exists() && !isLocalSnapshot(held.label(), parts.me()));
             if (recipient.isEmpty()) continue;
             recipients.add(recipient.get());
             Failing earlier = failing.get(recipient.get());
@@ -74,9 +74,9 @@ final class HeldCopies {
     }
 
     /// A copy from `LocalSnapshots` is only an earlier version of a home directory that is returned itself.
-    private boolean isLocalSnapshot(HomeLabel label) {
+    static boolean isLocalSnapshot(HomeLabel label, NodeName me) {
         return label.lineage().isEmpty()
-                && label.transfer().filter(it -> it.from().equals(parts.me())).isPresent();
+                && label.transfer().filter(it -> it.from().equals(me)).isPresent();
     }
 
     private void returnCopy(StoredCopy held, Owner recipient) throws IOException, InterruptedException {

@@ -88,6 +88,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private final Set<Owner> unverified = ConcurrentHashMap.newKeySet();
 
     private volatile AlertSource problems = List::of;
+    private volatile boolean isEvacuating;
 
     /// @param directory the directory for the list of replicas, which must be on the same disk as the replicas
     public LocalReplicaService(
@@ -132,7 +133,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
 
     @Override
     public Inventory inventory() throws IOException {
-        return new Inventory(stored.replicas(), restored(), returned(), storageProblem(), problems.activeAlerts());
+        Optional<String> full = evacuationRefusal().or(this::storageProblem);
+        return new Inventory(stored.replicas(), restored(), returned(), full, problems.activeAlerts());
     }
 
     @Override
@@ -161,6 +163,18 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
 
     private Optional<String> storageProblem() {
         return files.transferProblem().or(() -> reserve.problem(0));
+    }
+
+    void setEvacuating(boolean isOn) {
+        isEvacuating = isOn;
+    }
+
+    /// With only one other node, no node could take over, so this node keeps the replicas current while it exists.
+    private Optional<String> evacuationRefusal() {
+        return isEvacuating
+                        && RemainingCopies.partners(views.current(), homes.me()).size() > 1
+                ? Optional.of(Inventory.EVACUATING)
+                : Optional.empty();
     }
 
     public List<Alert> sizeWarning() {
@@ -249,6 +263,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
             return Optional.of("the node already stores a replica of another former home directory of this user");
         return stored.prepareToReceive(offer.user(), offer.label())
                 .or(this::storageProblem)
+                .or(() -> evacuationRefusal()
+                        .filter(_ -> !offer.isMove() && !offer.label().isOfFormerHome()))
                 .or(() -> list.hasRoomFor(offer.user())
                         ? Optional.empty()
                         : Optional.of("the node already stores the maximum number of replicas"));

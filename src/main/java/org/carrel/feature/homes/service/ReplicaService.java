@@ -52,11 +52,19 @@ public interface ReplicaService {
             List<Alert> problems) {
         static final Inventory EMPTY = new Inventory(List.of(), List.of(), List.of(), Optional.empty(), List.of());
 
+        /// The value of `full` during an evacuation. Nodes compare this text, so it must not change. A node with
+        /// Carrel 0.17.0 treats it like a full disk, and chooses another node at the next update.
+        static final String EVACUATING = "the node is being evacuated";
+
         public Inventory {
             replicas = List.copyOf(replicas);
             restored = List.copyOf(restored);
             returned = List.copyOf(returned);
             problems = List.copyOf(problems);
+        }
+
+        boolean isEvacuating() {
+            return full.equals(Optional.of(EVACUATING));
         }
 
         public Optional<Replica> of(Owner user) {
@@ -116,6 +124,13 @@ public interface ReplicaService {
         /// Creates a replica without a label. Earlier Carrel versions report replicas this way.
         public Replica(Owner user, NodeName home, Instant at, String missing) {
             this(user, home, at, missing, HomeLabel.NONE, false);
+        }
+
+        /// Returns whether this replica shows the same or a later state of the home. Clocks decide only if a
+        /// lineage is unknown.
+        boolean isAsNewAs(Replica other) {
+            if (label.lineage().isEmpty() || other.label().lineage().isEmpty()) return !at.isBefore(other.at());
+            return !other.label().isNewerThan(label) && !other.label().divergesFrom(label);
         }
     }
 

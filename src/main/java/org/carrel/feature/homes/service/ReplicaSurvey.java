@@ -83,6 +83,18 @@ final class ReplicaSurvey {
         return found;
     }
 
+    /// Returns whether the user's newest replica is on a node that is being evacuated, and another node can take it.
+    boolean needsNewHolder(Owner user) {
+        List<Replica> leaving = new ArrayList<>();
+        List<Replica> staying = new ArrayList<>();
+        replicasOf(user).forEach((node, replica) -> {
+            if (responses.getOrDefault(node, Inventory.EMPTY).isEvacuating()) leaving.add(replica);
+            else staying.add(replica);
+        });
+        return leaving.stream().anyMatch(old -> staying.stream().noneMatch(other -> other.isAsNewAs(old)))
+                && chooseHolder(user).isPresent();
+    }
+
     /// @return empty if no node can take the replica now
     Optional<NodeName> chooseHolder(Owner user) {
         List<ReplicaHolders.Candidate> candidates = new ArrayList<>();

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// * periodically while a session uses it
 /// * once more after its last session ends
 /// * daily while it is unused
-/// * whenever it has no replica
+/// * whenever it has no replica, or the replica's node is being evacuated
 ///
 /// If the directory has not changed, the replica's node confirms its copy instead (ADR 153).
 final class ReplicaUpdates implements AutoCloseable {
@@ -226,7 +226,7 @@ final class ReplicaUpdates implements AutoCloseable {
                 .ifPresentOrElse(at -> recordComplete(user, at), () -> lastComplete.putIfAbsent(user, now));
         badReplicas.set(user, problemWith(user, replicas, now));
         if (replicas.isEmpty() && diverged.isEmpty() && !mayCreateReplica) return;
-        boolean isUrgent = replicas.isEmpty() || diverged.isPresent();
+        boolean isUrgent = replicas.isEmpty() || diverged.isPresent() || survey.needsNewHolder(user);
         if (!isDue(home, replicas.values(), isUrgent, now)) return;
         // Prefer the node with a diverged replica. When that node receives the offer, it sets the old replica aside for
         // the user.

@@ -1,0 +1,133 @@
+package org.carrel.feature.homes.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.carrel.api.DrainItem;
+import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.MinimumVersion;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.service.ReplicaService.Inventory;
+import org.carrel.feature.homes.service.ReplicaService.Replica;
+import org.carrel.launch.storage.StoredCopies;
+
+/// Finds the replicas and set-aside files that would be missed if this machine were removed. The home nodes
+/// replace the replicas (`ReplicaSurvey.needsNewHolder`), and `HeldCopies` returns the files.
+public record RemainingCopies(
+        LocalHomes homes, Optional<LocalReplicaService> local, StoredCopies copies, Views views, Nodes nodes) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /// Returns the other nodes that may store homes and replicas, even if they are not responding.
+    static Set<NodeName> partners(View view, NodeName me) {
+        Set<NodeName> partners = new HashSet<>(view.absent());
+        view.others().values().stream().filter(ReplicaSurvey::mayStoreHomes).forEach(it -> partners.add(it.name()));
+        partners.remove(me);
+        return partners;
+    }
+
+    EvacuationProgress replicas() throws IOException, InterruptedException {
+        if (local.isEmpty()) return EvacuationProgress.DONE;
+        View view = views.current();
+        Map<NodeName, Inventory> responses = new HashMap<>(ClusterReplicas.inventories(nodes, view, TIMEOUT));
+        responses.remove(homes.me());
+        Set<NodeName> staying = partners(view, homes.me());
+        staying.removeIf(node -> responses.getOrDefault(node, Inventory.EMPTY).isEvacuating());
+        Map<NodeName, Map<Owner, Replica>> elsewhere = new HashMap<>();
+        responses.forEach((node, inventory) -> {
+            Map<Owner, Replica> byUser = new HashMap<>();
+            inventory.replicas().forEach(it -> byUser.put(it.user(), it));
+            if (staying.contains(node)) elsewhere.put(node, byUser);
+        });
+        List<NodeName> withRoom = responses.entrySet().stream()
+                .filter(each -> each.getValue().full().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+        List<NodeName> older = MinimumVersion.V0_18.nodesInDoubt(view);
+        List<Owner> orphaned = new ArrayList<>();
+        List<Owner> unplaced = new ArrayList<>();
+        List<Owner> slow = new ArrayList<>();
+        int underWay = 0;
+        for (Replica replica : local.get().stored().replicas()) {
+            Owner user = replica.user();
+            Optional<NodeName> home = homes.registry().of(user);
+            if (homes.registry().isHere(user) || isCovered(replica, home, elsewhere)) continue;
+            if (home.filter(responses::containsKey).isEmpty()) orphaned.add(user);
+            // No node could take the replica, as the note below says.
+            else if (staying.equals(Set.of(home.get()))) continue;
+            else if (withRoom.stream().allMatch(home.get()::equals)) unplaced.add(user);
+            else if (older.contains(home.get())) slow.add(user);
+            else underWay++;
+        }
+        List<DrainItem> left = List.of(
+                DrainItem.of(
+                        "replicas",
+                        orphaned,
+                        "the home's node is not responding, or does not replicate homes",
+                        "Start that node. If it is lost, run `carrel home restore USER`."),
+                DrainItem.of(
+                        "replicas",
+                        unplaced,
+                        "no other node accepts replicas",
+                        "Start the nodes that are not responding, and check their free disk space and rsync."),
+                DrainItem.of(
+                        "replicas",
+                        slow,
+                        "the home's node runs an earlier version of Carrel",
+                        "Upgrade that node, or wait up to a day."));
+        List<String> notes = new ArrayList<>();
+        if (staying.size() == 1)
+            notes.add("Without " + homes.me() + ", the homes will have no replica, because only "
+                    + staying.iterator().next() + " remains. Add a node, or make backups.");
+        notes.add("The earlier versions of files that are stored on " + homes.me() + " go with the machine.");
+        return new EvacuationProgress(
+                underWay + orphaned.size() + unplaced.size() + slow.size(), underWay > 0, left, notes);
+    }
+
+    /// A copy on the home's own disk is no protection.
+    private static boolean isCovered(
+            Replica replica, Optional<NodeName> home, Map<NodeName, Map<Owner, Replica>> elsewhere) {
+        return elsewhere.entrySet().stream()
+                .filter(each -> !home.equals(Optional.of(each.getKey())))
+                .flatMap(each -> Optional.ofNullable(each.getValue().get(replica.user())).stream())
+                .anyMatch(other -> other.isAsNewAs(replica));
+    }
+
+    /// Reads the disk, and reports the files that have not reached their owner's current home.
+    EvacuationProgress setAside() throws IOException {
+        Set<Owner> waiting = new HashSet<>();
+        boolean hasOwnerless = false;
+        for (StoredCopy copy : copies.all()) {
+            if (!copy.exists()) continue;
+            Optional<Owner> recipient = homes.registry().owners().recipientOf(copy);
+            if (recipient.isEmpty()) hasOwnerless |= copy.kind() == StoredCopy.Kind.HELD;
+            else if (mustBeReturned(copy)) waiting.add(recipient.get());
+        }
+        DrainItem item = DrainItem.of(
+                "copies",
+                waiting,
+                "files from a former home directory have not been returned yet",
+                "Carrel returns them when the user's home node responds. The Administration page shows failures.");
+        List<String> notes = hasOwnerless
+                ? List.of("The set-aside files of removed users on " + homes.me() + " go with the machine.")
+                : List.of();
+        return new EvacuationProgress(waiting.size(), false, List.of(item), notes);
+    }
+
+    private boolean mustBeReturned(StoredCopy copy) {
+        return switch (copy.kind()) {
+            case HOME -> copy.label().lineage().isPresent() && !homes.registry().isHere(copy.user());
+            case REPLICA -> copy.label().isOfFormerHome();
+            case HELD -> !HeldCopies.isLocalSnapshot(copy.label(), homes.me());
+        };
+    }
+}
