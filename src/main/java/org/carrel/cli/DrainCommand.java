@@ -54,7 +54,9 @@ abstract class DrainCommand extends ApiCommand {
             else {
                 println(Formatting.clean(node.name())
                         + " no longer accepts new sessions. You can shut the node down once its sessions have ended."
-                        + (node.sessions() == 0 ? " No sessions are left." : " Sessions left: " + node.sessions() + "."));
+                        + (node.sessions() == 0
+                                ? " No sessions are left."
+                                : " Sessions left: " + node.sessions() + "."));
                 printWaitingUsers(client, path);
             }
             return ExitCode.OK.code();
@@ -103,7 +105,8 @@ abstract class DrainCommand extends ApiCommand {
 
         private int report(DrainInfo drain) throws CommandException {
             if (!drain.evacuating())
-                throw new CommandException(ExitCode.FAILED, "The evacuation ended, because " + name + " was undrained.");
+                throw new CommandException(
+                        ExitCode.FAILED, "The evacuation ended, because " + name + " was undrained.");
             if (server.json) printJson(drain);
             else {
                 if (drain.removable())

@@ -218,7 +218,8 @@ class ClusterPageInBrowserTest {
     @ParameterizedTest
     @CsvSource({"LIGHT, 1280", "DARK, 390"})
     void homes_and_moves_are_shown_accessibly(ColorScheme scheme, int width) throws IOException {
-        String report = """
+        String report =
+                """
                 {"local": true, "automaticMovesOff": "the setting is off",
                  "nodes": [{"node": "n1", "homes": 12, "replicas": 1}],
                  "moves": [{"user": "ada", "state": "copying", "percent": 40, MOVE},

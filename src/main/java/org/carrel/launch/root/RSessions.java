@@ -54,7 +54,8 @@ public final class RSessions {
     private static final Duration DISCARD_TIMEOUT = Duration.ofMinutes(2);
     private static final String DATA_HOME = ".local/share/rstudio";
     private static final String FILES = DATA_HOME + "/sessions/active";
-    private static final String READ_PROPERTIES_SCRIPT = """
+    private static final String READ_PROPERTIES_SCRIPT =
+            """
             cd "$1" 2>/dev/null || exit 0
             n=0
             for d in session-*/properites; do

@@ -17,7 +17,8 @@ record Drains(Cluster cluster, Picker pick, Checks checks, Homes homes) {
         Gateway home = pick.any(cluster.gateways, it -> it.toString().equals(name));
         Picker.onlyIf(at.stateOf(home).equals(Optional.of("up")));
         // A home stays with its user's writable group folder.
-        Picker.onlyIf(!name.equals(Folders.WRITABLE_NODE) || !user.member(Account.TEAM).isGrantedAt(at));
+        Picker.onlyIf(!name.equals(Folders.WRITABLE_NODE)
+                || !user.member(Account.TEAM).isGrantedAt(at));
         try {
             setDraining(home, true, List.of(at));
             return "drained " + home + ", and " + homes.writeFile(at, user);
@@ -34,7 +35,8 @@ record Drains(Cluster cluster, Picker pick, Checks checks, Homes homes) {
         Instant deadline = Instant.now().plus(TIMEOUT);
         for (Gateway observer : observers)
             while (!observer.stateOf(node).equals(Optional.of(state))) {
-                if (Instant.now().isAfter(deadline)) throw new Refused(observer + " does not see " + node + " " + state);
+                if (Instant.now().isAfter(deadline))
+                    throw new Refused(observer + " does not see " + node + " " + state);
                 Thread.sleep(100);
             }
         return node + " is " + state;

@@ -38,7 +38,8 @@ final class Homes {
         boolean wasRelocated = user.isRelocated;
         user.isRelocated = true;
         AppSession session = AppSession.open(at, user.tokenAt(at).orElseThrow(), model.notesApp);
-        user.isRelocated = wasRelocated || !session.node().equals(home.path("node").asText());
+        user.isRelocated =
+                wasRelocated || !session.node().equals(home.path("node").asText());
         String file = newFile(user);
         session.write(".", file);
         user.files.put(file, file);

@@ -195,12 +195,15 @@ final class InterruptedMoves {
     /// Waiting cannot repair these violations, because the session already has the wrong files.
     private List<String> violations(AppSession session) throws Exception {
         List<String> violations = new ArrayList<>();
-        String version = session.run("cat " + REWRITTEN_FILE + " 2>/dev/null; true").strip();
+        String version =
+                session.run("cat " + REWRITTEN_FILE + " 2>/dev/null; true").strip();
         if (!versions.contains(version))
             violations.add("STALE: the moved home of %s has the version '%s' instead of %s\non %s"
                     .formatted(user, version, versions, session.node()));
         Set<String> missing = new TreeSet<>(user.files.keySet());
-        session.run("cat " + AppSession.FILE_PREFIX + "* 2>/dev/null; true").lines().forEach(missing::remove);
+        session.run("cat " + AppSession.FILE_PREFIX + "* 2>/dev/null; true")
+                .lines()
+                .forEach(missing::remove);
         for (String file : missing) {
             String path = session.files(".").get(file);
             violations.add((path == null ? "LOST: " + file : "TWO WRITERS: " + path) + " in the moved home of " + user);

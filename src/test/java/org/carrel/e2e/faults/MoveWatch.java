@@ -112,7 +112,8 @@ final class MoveWatch implements AutoCloseable {
     }
 
     private void signal(String name, Gateway node) throws IOException {
-        String command = String.join(" ", "kill", "-s", name, Long.toString(node.node().pid()), "\n");
+        String command =
+                String.join(" ", "kill", "-s", name, Long.toString(node.node().pid()), "\n");
         shell.getOutputStream().write(command.getBytes(StandardCharsets.UTF_8));
         shell.getOutputStream().flush();
     }

@@ -301,7 +301,8 @@ public record ClusterBackup(
         }
 
         /// Backs up the homes that have moved during the backup from their new nodes. This also replaces a copy that
-        /// the old node has provided, because the records of some nodes in the backup may already name the new node.
+        /// the old node has provided, because the records of some nodes in the backup may already name the new
+        /// node.
         private List<MovedHome> addHomesMovedSince(HomeLocations before, Set<NodeName> included)
                 throws IOException, InterruptedException {
             HomeLocations now = locations.get();

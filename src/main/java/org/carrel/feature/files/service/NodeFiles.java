@@ -37,7 +37,8 @@ public interface NodeFiles {
     }
 
     /// Either the ID of the new operation, or the reason why it cannot start now.
-    /// @param retryOn the node to ask again, if the home is moving or has moved. The operation then exists, but only
+    /// @param retryOn the node to ask again, if the home is moving or has moved. The operation then exists, but
+    ///     only
     ///     reports that failure, as Carrel 0.17.0 expects
     record Started(
             @Nullable String id,

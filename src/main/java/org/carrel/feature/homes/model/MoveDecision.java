@@ -53,6 +53,12 @@ public record MoveDecision(
             return load.utilizationWith(charge);
         }
 
+        private long utilizationWith(int moreSessions) {
+            NodeLoad more = load;
+            for (int i = 0; i < moreSessions; i++) more = more.plus(charge);
+            return more.utilizationWith(charge);
+        }
+
         private double homesPerCapacity(int more) {
             return (double) (homes + more) / load.weightFor(charge);
         }
@@ -113,9 +119,8 @@ public record MoveDecision(
     /// While a class arrives, the load depends on who is first. A busier node therefore gives up a home only if it
     /// also has more than its share of homes, or if it stays overloaded.
     private boolean isWorthBalancing(Site here, Site other) {
-        boolean isMuchBusier =
-                other.load().plus(MIN_GAP, other.charge()).utilizationWith(other.charge()) <= here.utilization()
-                        && other.utilization() * 10 <= here.utilization() * 9;
+        boolean isMuchBusier = other.utilizationWith(MIN_GAP) <= here.utilization()
+                && other.utilization() * 10 <= here.utilization() * 9;
         boolean hasMoreHomes = other.homesPerCapacity(MIN_GAP) <= here.homesPerCapacity(0);
         return isMuchBusier && !other.hasFailed() && (hasMoreHomes || longBusy && isOverloaded(here, other));
     }

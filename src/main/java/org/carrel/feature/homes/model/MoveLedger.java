@@ -41,7 +41,8 @@ public final class MoveLedger {
 
     private record Running(NodeName from, MoveDecision.Plan plan, Instant askedAt) {}
 
-    private record Failure(int count, Set<NodeName> destinations, Message reason, Instant retryAt) {}
+    /// @param transfers how many of the `count` attempts have sent files
+    private record Failure(int count, int transfers, Set<NodeName> destinations, Message reason, Instant retryAt) {}
 
     private record Overload(Instant since, Instant seenAt) {}
 
@@ -154,13 +155,17 @@ public final class MoveLedger {
         Running move = running.remove(owner);
         if (move == null) return;
         promises.values().removeIf(promise -> promise.owner().equals(owner));
-        Failure last = failures.getOrDefault(owner, new Failure(0, Set.of(), reason, now));
+        Failure last = failures.getOrDefault(owner, new Failure(0, 0, Set.of(), reason, now));
         Set<NodeName> destinations = new HashSet<>(last.destinations());
         destinations.add(move.plan().to());
-        Duration delay = Duration.ofSeconds((hasSentFiles ? 5L : 1L) << Math.min(last.count(), 10));
+        Duration delay = Duration.ofSeconds(
+                hasSentFiles ? 5L << Math.min(last.transfers(), 10) : 1L << Math.min(last.count(), 10));
         Duration maxDelay = hasSentFiles ? MAX_DELAY_AFTER_TRANSFER : MAX_DELAY_AFTER_REFUSAL;
         Instant retryAt = now.plus(delay.compareTo(maxDelay) < 0 ? delay : maxDelay);
-        failures.put(owner, new Failure(last.count() + 1, destinations, reason, retryAt));
+        failures.put(
+                owner,
+                new Failure(
+                        last.count() + 1, last.transfers() + (hasSentFiles ? 1 : 0), destinations, reason, retryAt));
     }
 
     public Optional<Message> lastFailure(Owner owner) {

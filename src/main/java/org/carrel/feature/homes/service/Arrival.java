@@ -54,7 +54,7 @@ final class Arrival {
         Optional<Entry> moved = transfer(source, parts.replicatorFor(user));
         if (moved.isEmpty()) moved = transfer(source, Optional.empty());
         Entry entry = moved.orElseThrow();
-        parts.replicator.ifPresent(it -> it.recordArrival(user));
+
         notifySource(source, entry);
         return entry;
     }
@@ -123,7 +123,9 @@ final class Arrival {
         if (!homes.close(user, MoveParts.movingMessage(user, homes.me(), reason)))
             throw new IOException("the home directory of " + user + " is already being moved");
         try {
-            return replicas.takeOver(user, lineage, () -> commit(source, id));
+            Entry entry = replicas.takeOver(user, lineage, () -> commit(source, id));
+            parts.replicator.ifPresent(it -> it.recordArrival(user));
+            return entry;
         } finally {
             homes.reopen(user);
         }
@@ -131,11 +133,13 @@ final class Arrival {
 
     private void receiveArchive(HomeService source, Opened opened) throws IOException, InterruptedException {
         bytes.set(0);
-        try (IncomingArchive archive = new IncomingArchive(source, opened.id(), bytes)) {
+        long maxBytes = reason == MoveReason.MANUAL ? Long.MAX_VALUE : parts.spareBytes.getAsLong();
+        try (IncomingArchive archive = new IncomingArchive(source, opened.id(), bytes, maxBytes)) {
             parts.files.unpack(user, archive);
             archive.confirm();
         }
         if (opened.canCommit()) commit(source, opened.id());
+        parts.replicator.ifPresent(it -> it.recordArrival(user));
     }
 
     /// If the response is lost, a cancellation settles the outcome, which the source's record then shows.

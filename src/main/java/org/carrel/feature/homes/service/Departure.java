@@ -158,10 +158,24 @@ final class Departure {
                     .orElse(result.filter(Progress.Complete.class::isInstance).isPresent());
             if (!isComplete)
                 throw new IOException("the transfer of the home directory of " + user + " is not complete");
-            HomeLocations.Entry next = parts.registry.handOver(user, location.orElseThrow(), order.to());
+            HomeLocations.Entry next = handOver(location.orElseThrow());
             if (order.reason() != MoveReason.MANUAL && demote()) release();
             return next;
         });
+    }
+
+    private HomeLocations.Entry handOver(HomeLocations.Entry from) throws IOException {
+        try {
+            return parts.registry.handOver(user, from, order.to());
+        } catch (IOException diskFull) {
+            if (!order.reason().isOrdered() || !parts.registry.entry(user).equals(Optional.of(from))) throw diskFull;
+            // Moving homes away is the remedy for a full disk. A rename needs no space, and keeps this node from
+            // using the directory even if it loses the record.
+            parts.files.setAside(user, true);
+            HomeLocations.Entry next = new HomeLocations.Entry(order.to(), from.version() + 1, from.account());
+            parts.registry.merge(HomeLocations.EMPTY.with(user, next));
+            return next;
+        }
     }
 
     private boolean demote() throws InterruptedException {

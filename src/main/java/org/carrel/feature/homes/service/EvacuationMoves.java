@@ -85,7 +85,9 @@ public final class EvacuationMoves {
         if (moving.size() >= MAX_MOVES || targets.isEmpty()) return !moving.isEmpty();
         HomeLocations locations = homes.registry().all();
         Map<NodeName, Integer> counts = new HashMap<>();
-        locations.entries().forEach((owner, at) -> counts.merge(moving.getOrDefault(owner, at.node()), 1, Integer::sum));
+        locations
+                .entries()
+                .forEach((owner, at) -> counts.merge(moving.getOrDefault(owner, at.node()), 1, Integer::sum));
         Set<Owner> inUse = homes.inUse(view);
         // A failed request counts too, so that a round ends soon even if a destination hangs.
         int free = MAX_MOVES - moving.size();
@@ -107,7 +109,8 @@ public final class EvacuationMoves {
     /// Returns the reports of the nodes that can take homes from the given node.
     static List<OtherNode.Hint> destinations(View view, NodeName from) {
         return view.others().values().stream()
-                .filter(other -> other.state().acceptsSessions() && !other.name().equals(from))
+                .filter(other ->
+                        other.state().acceptsSessions() && !other.name().equals(from))
                 .flatMap(other -> other.hint().stream())
                 .filter(hint -> hint.runsLocalSessions() && !hint.facts().draining())
                 .filter(hint -> MinimumVersion.V0_18.isMetBy(hint.facts().version()))
@@ -144,7 +147,10 @@ public final class EvacuationMoves {
                     node.name(),
                     node.load().weightFor(TYPICAL_SESSION),
                     counts.getOrDefault(node.name(), 0),
-                    inventories.getOrDefault(node.name(), Inventory.EMPTY).of(owner).isPresent(),
+                    inventories
+                            .getOrDefault(node.name(), Inventory.EMPTY)
+                            .of(owner)
+                            .isPresent(),
                     folderNodes.contains(node.name()),
                     last != null && last.destinations().contains(node.name())));
         }
@@ -185,7 +191,10 @@ public final class EvacuationMoves {
         Set<NodeName> destinations = new HashSet<>(last.destinations());
         destinations.add(to);
         Duration delay = FIRST_RETRY_DELAY.multipliedBy(1L << Math.min(last.count(), MAX_DOUBLINGS));
-        failures.put(owner, new Failure(cause, last.count() + 1, destinations, time.instant().plus(delay)));
+        failures.put(
+                owner,
+                new Failure(
+                        cause, last.count() + 1, destinations, time.instant().plus(delay)));
         moving.remove(owner);
     }
 

@@ -195,17 +195,12 @@ public final class HomeRegistry implements HomeLocator {
     /// Gives the home to another node. The record is saved first, so that this node does not use the home again even
     /// after a power cut.
     /// @param current the location at the start of the move
-    /// @throws IOException if the location has changed since
+    /// @throws IOException if the location has changed since, or the disk is full
     Entry handOver(Owner user, Entry current, NodeName to) throws IOException {
         if (!entry(user).equals(Optional.of(current)))
             throw new IOException("the home directory of " + user + " has a new location");
         Entry next = new Entry(to, current.version() + 1, current.account());
-        try {
-            records.update(user.value(), _ -> HomeRecord.of(next));
-        } catch (IOException diskFull) {
-            // Moving homes away is the remedy for a full disk.
-            records.enforce(user.value(), _ -> HomeRecord.of(next));
-        }
+        records.update(user.value(), _ -> HomeRecord.of(next));
         if (!storedEntry(user).equals(Optional.of(next)))
             throw new IOException("the home directory of " + user + " has a new location");
         return next;

@@ -18,6 +18,7 @@ final class IncomingArchive extends BulkInputStream {
     private final HomeService from;
     private final String archiveId;
     private final AtomicLong bytes;
+    private final long maxBytes;
     private final MessageDigest digest = Digests.sha256();
     private byte[] piece = new byte[0];
     private int read;
@@ -25,7 +26,9 @@ final class IncomingArchive extends BulkInputStream {
     private boolean isLast;
 
     /// @param bytes the counter for received bytes
-    IncomingArchive(HomeService from, String archiveId, AtomicLong bytes) {
+    /// @param maxBytes the disk space that the files may use
+    IncomingArchive(HomeService from, String archiveId, AtomicLong bytes, long maxBytes) {
+        this.maxBytes = maxBytes;
         this.from = from;
         this.archiveId = archiveId;
         this.bytes = bytes;
@@ -50,7 +53,8 @@ final class IncomingArchive extends BulkInputStream {
         piece = taken.bytes();
         read = 0;
         digest.update(piece);
-        bytes.addAndGet(piece.length);
+        if (bytes.addAndGet(piece.length) > maxBytes)
+            throw new IOException("the files do not fit on the disk of the receiving node");
         Optional<String> checksum = taken.sum();
         if (checksum.isEmpty()) return;
         isLast = true;

@@ -1,5 +1,7 @@
 package org.carrel.feature.homes.service;
 
+import static org.carrel.domain.Require.require;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -81,6 +83,7 @@ final class IncomingMoves implements AutoCloseable {
     }
 
     Answer<Move> start(Owner user, MoveReason reason, Optional<Duration> timeLimit) {
+        require(reason != MoveReason.MANUAL, "a manual move needs the checks of its own call");
         Optional<NodeName> from = parts.registry.of(user);
         synchronized (moves) {
             Optional<Move> present = running(user);

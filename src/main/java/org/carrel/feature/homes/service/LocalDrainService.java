@@ -172,8 +172,8 @@ public final class LocalDrainService implements DrainService, AutoCloseable {
             String app = session.key().app().value();
             if (session.owner().is(Owner.Role.SERVICE)) services.add(app);
             else
-                sessions.add(session.id() + " (" + app + " of " + session.owner().value()
-                        + (session.isAsleep() ? ", asleep)" : ")"));
+                sessions.add(session.id() + " (" + app + " of "
+                        + session.owner().value() + (session.isAsleep() ? ", asleep)" : ")"));
         }
         List<DrainItem> items = new ArrayList<>();
         items.add(DrainItem.of(

@@ -289,7 +289,12 @@ public final class LocalHomes implements Homes, HomeGuard {
     /// @return false if the directory is already closed to new sessions
     boolean close(Owner user, Message reason) throws InterruptedException {
         if (closed.putIfAbsent(user, reason) != null) return false;
-        startLock.writeLock().lockInterruptibly();
+        try {
+            startLock.writeLock().lockInterruptibly();
+        } catch (InterruptedException canceled) {
+            reopen(user);
+            throw canceled;
+        }
         startLock.writeLock().unlock();
         return true;
     }

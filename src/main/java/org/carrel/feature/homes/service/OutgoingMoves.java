@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Loop;
 import org.carrel.base.Threads;
+import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.placement.HomeLocations;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class OutgoingMoves implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OutgoingMoves.class);
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(5);
 
     /// How long a move waits for the former home to be set aside. It is shorter than the timeout of that call.
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
@@ -158,7 +160,7 @@ final class OutgoingMoves implements AutoCloseable {
 
     private void cancelAbandonedMoves() {
         departures.forEach((id, departure) -> {
-            if (departure.idleTime().compareTo(IDLE_TIMEOUT) < 0) return;
+            if (departure.idleTime().compareTo(timeoutOf(departure.order())) < 0) return;
             if (departure.isOpen())
                 log.warn(
                         "canceled the move of a home directory because the receiving node stopped responding user={} to={}",
@@ -166,6 +168,13 @@ final class OutgoingMoves implements AutoCloseable {
                         departure.order().to());
             cancel(id);
         });
+    }
+
+    /// A manual move may go to a node of 0.17.0, which takes the home without asking again.
+    private Duration timeoutOf(Order order) {
+        OtherNode destination = parts.views.current().others().get(order.to());
+        boolean isGone = destination == null || destination.state() == OtherNode.State.UNREACHABLE;
+        return isGone && order.reason() != MoveReason.MANUAL ? UNREACHABLE_TIMEOUT : IDLE_TIMEOUT;
     }
 
     @Override

@@ -18,7 +18,8 @@ public record WaitingUsers(
         LocalHomes homes, Supplier<Optional<String>> reasonNotToMove, Predicate<Owner> hasSystemAccount, Views views) {
     /// @param node this node, or another node that is too old to report on itself
     public DrainInfo of(NodeName node) {
-        boolean hasDestination = !EvacuationMoves.destinations(views.current(), node).isEmpty();
+        boolean hasDestination =
+                !EvacuationMoves.destinations(views.current(), node).isEmpty();
         Optional<String> obstacle = reasonNotToMove.get();
         List<Owner> members = new ArrayList<>();
         List<Owner> systemUsers = new ArrayList<>();

@@ -67,14 +67,16 @@ public record DrainResources(Views views, Nodes nodes, Function<NodeName, DrainI
                     name + " runs an earlier version of Carrel; upgrade it, or move each home with `carrel home move`");
         try {
             nodes.at(name).drain(true);
-            audit.note(Audit.Entry.of(Audit.EventType.NODE_DRAIN, apiCall.caller().user(), "on")
-                    .with("node", name)
-                    .with("evacuate", true)
-                    .withRequest(apiCall.head()));
+            audit.note(
+                    Audit.Entry.of(Audit.EventType.NODE_DRAIN, apiCall.caller().user(), "on")
+                            .with("node", name)
+                            .with("evacuate", true)
+                            .withRequest(apiCall.head()));
             return ApiCall.json(202, nodes.at(name).api(DrainService.class).evacuate());
         } catch (IOException failed) {
             throw apiCall.refuse(
-                    503, "could not evacuate " + name + "; try again when the node responds (" + failed.getMessage() + ")");
+                    503,
+                    "could not evacuate " + name + "; try again when the node responds (" + failed.getMessage() + ")");
         }
     }
 

@@ -93,8 +93,8 @@ class MoveLedgerTest {
     @Test
     void a_reported_session_does_not_count_twice() {
         startMove(ADA, reports(20, 18, 20));
-        KnownNodes later = new KnownNodes(
-                List.of(node(N1, load(20, 20), Set.of()), node(N2, load(20, 19), Set.of(key(ADA)))));
+        KnownNodes later =
+                new KnownNodes(List.of(node(N1, load(20, 20), Set.of()), node(N2, load(20, 19), Set.of(key(ADA)))));
         assertThat(plan(BEN, later)).isPresent();
     }
 

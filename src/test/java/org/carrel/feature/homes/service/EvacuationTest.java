@@ -80,7 +80,12 @@ class EvacuationTest {
 
     private LocalDrainService.Parts partsOf(Machine machine) {
         return new LocalDrainService.Parts(
-                machine.name, machine.disk.resolve("home/evacuation"), () -> isDrained, () -> folders, views, lab.clock);
+                machine.name,
+                machine.disk.resolve("home/evacuation"),
+                () -> isDrained,
+                () -> folders,
+                views,
+                lab.clock);
     }
 
     private void finishMoves() throws Exception {

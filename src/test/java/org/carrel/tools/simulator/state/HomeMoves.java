@@ -115,11 +115,14 @@ final class HomeMoves {
     }
 
     private void plan(StateSimulationNode at, UserId user) throws IOException, InterruptedException {
-        List<StateSimulationNode> reachable =
-                cluster.nodes.stream().filter(it -> it.partition == at.partition).toList();
+        List<StateSimulationNode> reachable = cluster.nodes.stream()
+                .filter(it -> it.partition == at.partition)
+                .toList();
         StateSimulationNode leader = reachable.getFirst();
         Optional<Entry> location = leader.homes.registry.entry(user);
-        if (!leader.isGateway || location.isEmpty() || !reachable.contains(cluster.node(location.get().node()))) return;
+        if (!leader.isGateway
+                || location.isEmpty()
+                || !reachable.contains(cluster.node(location.get().node()))) return;
         NodeName home = location.get().node();
         boolean isDraining = random.nextInt(3) == 0;
         Map<NodeName, Resources> charges = new HashMap<>();

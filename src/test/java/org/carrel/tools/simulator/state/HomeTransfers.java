@@ -132,7 +132,9 @@ final class HomeTransfers {
         if (!makeRoom(node, user, former.label())) return;
         Transfer transfer = new Transfer(newHome.name, node.clock.instant(), node.clock.instant(), "");
         HomeLabel label = former.label().with(node.registry.idOf(user)).with(transfer);
-        node.homeDisk.write(node.homeDisk.find(user, Kind.REPLICA), node.homeDisk.read(former).with(label));
+        node.homeDisk.write(
+                node.homeDisk.find(user, Kind.REPLICA),
+                node.homeDisk.read(former).with(label));
         node.homeDisk.write(former, Directory.NONE);
     }
 
