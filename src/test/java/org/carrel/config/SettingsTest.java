@@ -1,5 +1,7 @@
 package org.carrel.config;
 
+import org.carrel.feature.homes.MoveSettings;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
@@ -171,7 +173,7 @@ class SettingsTest {
                         .with(AcmeSettings.SECTION, Optional.empty())
                         .with(InsideSettings.SECTION, InsideSettings.DEFAULT)
                         .with(PoolSettings.SECTION, List.of())
-                        .with(ReplicaSettings.SECTION, Optional.of(ReplicaLimits.DEFAULT))
+                        .with(MoveSettings.SECTION, true).with(ReplicaSettings.SECTION, Optional.of(ReplicaLimits.DEFAULT))
                         .with(
                                 DiskLimits.SECTION,
                                 new DiskLimits(
@@ -304,6 +306,7 @@ class SettingsTest {
                 run-directory: /run/here
                 homes:
                   shared: users-files
+                  automatic-moves: false
                   replicas: {every: 10m, bandwidth: 5M, free-percent: 30}
                 apps:
                   faithful:
@@ -662,7 +665,7 @@ class SettingsTest {
                         .with(AcmeSettings.SECTION, Optional.empty())
                         .with(InsideSettings.SECTION, InsideSettings.DEFAULT)
                         .with(PoolSettings.SECTION, List.of())
-                        .with(
+                        .with(MoveSettings.SECTION, false).with(
                                 ReplicaSettings.SECTION,
                                 Optional.of(new ReplicaLimits(Duration.ofMinutes(10), 5 << 20, 30)))
                         .with(

@@ -1,5 +1,7 @@
 package org.carrel.feature.homes;
 
+import org.carrel.base.yaml.SettingScope;
+
 import static org.carrel.base.yaml.ValueType.flag;
 
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ import org.carrel.domain.Defaults;
 /// Reads the setting `homes.automatic-moves`.
 public final class MoveSettings {
     private static final Setting<Boolean> AUTOMATIC_MOVES = Setting.of("automatic-moves", flag())
-            .byDefault(false)
+            .scope(SettingScope.SHARED).live().byDefault(false)
             .changedIn(Defaults.V0_18, true)
             .help("Whether a home directory [moves to another node](homes.md#automatic-moves) when its user starts an"
                     + " app, and its node is draining, full or much busier.");

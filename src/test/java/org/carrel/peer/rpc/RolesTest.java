@@ -148,7 +148,12 @@ class RolesTest {
                         RemoteContent.REVISIONS,
                         LegacyHomes.CALL,
                         HomeCalls.LOCATIONS,
-                        HomeCalls.OPEN,
+                        // A node that is being evacuated sends its homes away, and follows these moves.
+HomeCalls.BRING,
+HomeCalls.LATEST,
+HomeCalls.OPEN,
+HomeCalls.PROGRESS,
+HomeCalls.COMMIT,
                         HomeCalls.PIECE,
                         HomeCalls.CANCEL,
                         HomeCalls.ARRIVED,
