@@ -34,7 +34,6 @@ final class Departure {
     private final MoveParts parts;
     private final Order order;
     private final Owner user;
-    private final long startNanos = System.nanoTime();
     private final AtomicLong sentBytes = new AtomicLong();
 
     /// This lock is held during the few small disk operations that must not overlap with `end`.
@@ -44,6 +43,7 @@ final class Departure {
     private Optional<Replicator> lockedReplica = Optional.empty();
     private HomeLabel labelAtStart = HomeLabel.NONE;
     private volatile boolean isOpen = true;
+    private volatile long startNanos = System.nanoTime();
     private volatile long lastCallNanos = startNanos;
     private volatile Optional<OutgoingTransfer> archive = Optional.empty();
     private volatile Optional<Thread> sender = Optional.empty();
@@ -66,6 +66,8 @@ final class Departure {
                 && !parts.replicator.get().replicas().stored().lockSoon(user))
             return Optional.of("the replica of the home directory of " + user + " is being changed; try again later");
         lockedReplica = parts.replicator;
+        // The move has waited for writers and for the unsharing of snapshots. Their changes must not fail it.
+        startNanos = System.nanoTime();
         StoredCopy home = parts.copies.find(user, StoredCopy.Kind.HOME);
         labelAtStart = home.label();
         Optional<Replicator> replicator = parts.replicatorFor(user).filter(_ -> order.viaReplica() && home.exists());

@@ -203,6 +203,21 @@ class AutomaticMoveTest {
     }
 
     @Test
+    void a_move_carries_the_changes_of_a_writer_that_it_has_waited_for() throws Exception {
+        n1.seesRecentChanges = true;
+        try (Closeable _ = n1.homes.use(ADA, true)) {
+            holder.homeService.fetch(ADA, MoveReason.FULL, Optional.empty());
+            Await.until("the home is closed", () -> n1.homes.isChanging(ADA));
+            shell(n1, "printf new > upload");
+        }
+        Await.until(
+                "the end of the move",
+                () -> holder.homeService.latest(ADA).orElseThrow().state() != Move.State.COPYING);
+        assertThat(holder.homeService.latest(ADA).orElseThrow().reason()).isEmpty();
+        assertThat(HomeClusterFixture.files(holder.home())).containsExactly("thesis=dear", "upload=new");
+    }
+
+    @Test
     void a_home_stays_if_waiting_is_quicker() throws Exception {
         assertNothingChanged(move(holder, MoveReason.FULL, Optional.of(Duration.ZERO)), "longer than waiting");
     }
