@@ -114,6 +114,11 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
         return lineage.filter(Lineage::isOfFormerHome).isPresent();
     }
 
+    /// Returns whether this is a copy of the user's home, while the other directory has never been a home.
+    public boolean outranks(HomeLabel other) {
+        return lineage.isPresent() && !isOfFormerHome() && other.lineage.isEmpty();
+    }
+
     /// Formats the label as one `key value` line for each field that is present.
     public String text() {
         return account.map(id -> "account " + id.value() + "\n").orElse("")

@@ -143,6 +143,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
                         copy, copy.label().with(isUnlabeled ? ownersAtStart.getOrDefault(user, current) : current));
             }
             case START_LINEAGE -> {
+                if (isOutrankedByReplica(copy)) yield false;
                 local.ifPresent(homes -> homes.formerHomes().remove(user));
                 yield relabel(copy, copy.label().with(Lineage.start(UUID.randomUUID())));
             }
@@ -154,6 +155,14 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
                 yield false;
             }
         };
+    }
+
+    /// After an interrupted move, the replica on this node must become the home. A lineage would make the
+    /// directory of an app without files the home instead.
+    private boolean isOutrankedByReplica(StoredCopy home) throws IOException {
+        if (local.filter(homes -> homes.registry().isHere(home.user())).isEmpty()) return false;
+        StoredCopy replica = parts.copies().find(home.user(), Kind.REPLICA);
+        return replica.content() == StoredCopy.Content.FILES && replica.label().outranks(home.label());
     }
 
     /// Changes a copy's label and checks the copy again, because the new label may require another action.

@@ -215,6 +215,7 @@ final class StoredReplicas {
         StoredCopy replica = refresh(user);
         // Keep the replica if the home is missing or empty, because `HomeRecovery` needs it.
         if (!home.exists() || home.content() == Content.EMPTY && replica.content() == Content.FILES) return;
+        if (replica.content() == Content.FILES && replica.label().outranks(home.label())) return;
         if (prepareToReceive(user, home.label()).isEmpty()) retire(user);
     }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -316,6 +317,23 @@ class AutomaticMoveTest {
         n1.homeService.cancel(moveId);
         assertThat(writers()).isSubsetOf(List.of(holder));
         reconnectAndAssertOneWriterWith("thesis=dear");
+    }
+
+    /// Creates the directory that an app without files leaves on a node.
+    private static void leaveDirectory(Machine node) throws Exception {
+        Files.writeString(Files.createDirectories(node.home()).resolve("scratch"), "left");
+        node.caretaker.runRound();
+    }
+
+    @Test
+    void the_directory_of_an_app_without_files_does_not_become_the_home_after_an_interrupted_move() throws Exception {
+        leaveDirectory(holder);
+        moveWith(Fault.PARTITION_AFTER_COMMIT);
+        holder.registry.merge(n1.registry.all());
+        holder.caretaker.runRound();
+        holder.replicas.stored().retireObsolete(_ -> Map.of());
+        holder.round();
+        assertThat(holder.home().resolve("thesis")).hasContent("dear");
     }
 
     /// The partition stops the move at its commit, and the power cut then erases what the node knew about it.
