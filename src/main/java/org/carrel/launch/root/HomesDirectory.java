@@ -307,6 +307,10 @@ public final class HomesDirectory implements StoredCopies {
             replica.adopt(home, now, previous.label().transfer().map(HomeLabel.Transfer::at));
             labels.write(name(previous), label);
             labels.write(user.value(), HomeLabel.NONE);
+            if (Files.exists(replica.parked())) {
+                labels.write(user.value(), label.accountOnly());
+                Durable.rename(replica.parked(), home);
+            }
             return true;
         });
     }
@@ -390,7 +394,7 @@ public final class HomesDirectory implements StoredCopies {
             boolean wasNeverHome =
                     previous.account().isPresent() && previous.lineage().isEmpty();
             Path home = homePaths.of(user);
-            if (wasNeverHome && !hasMembers(user)) deleteIfEmpty(home);
+            if (wasNeverHome && !hasMembers(user)) vacate(user, home, files);
             setAside(user, wasNeverHome);
             labels.write(user.value(), label.withoutTransfer());
             Durable.rename(files, home);
@@ -398,11 +402,17 @@ public final class HomesDirectory implements StoredCopies {
         });
     }
 
-    /// Apps that keep no files leave empty directories, which would otherwise pile up with every move.
-    private static void deleteIfEmpty(Path directory) {
+    /// Apps that keep no files leave directories, which would pile up if every move set one aside. If a replica
+    /// takes the place of such a directory, the directory is parked until `demote` puts it back.
+    private void vacate(Owner user, Path directory, Path successor) {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
+        ReplicaDirectory replica = replica(user);
         try {
-            if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) Files.delete(directory);
-        } catch (IOException notEmpty) {
+            if (content(directory) == Content.EMPTY) Files.delete(directory);
+            else if (successor.equals(replica.current())
+                    && Files.notExists(replica.parked())
+                    && !isOfSystemAccount(directory)) Durable.rename(directory, replica.parked());
+        } catch (IOException failed) {
             // The caller sets the directory aside.
         }
     }

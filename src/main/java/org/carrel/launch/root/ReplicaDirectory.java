@@ -43,6 +43,7 @@ import org.carrel.domain.user.Owner;
 /// | `basis` | during a transfer, hard links to the files of the replica that have no hidden changes |
 /// | `complete` | a finished transfer that is about to become `files` |
 /// | `returned` | files that are on their way into the user's home on this node |
+/// | `parked` | while the home is on this node, the directory that apps without files had here before |
 /// | `shared`, `unsharing` | see `SharedSnapshots` |
 /// | `older/<date>` | old versions of files, left by an earlier Carrel release |
 ///
@@ -75,6 +76,10 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         Path files = root.resolve(CURRENT);
         Path complete = root.resolve("complete");
         return Files.notExists(files) && Files.exists(complete) ? complete : files;
+    }
+
+    Path parked() {
+        return root.resolve("parked");
     }
 
     /// Creates an empty directory for a transfer.

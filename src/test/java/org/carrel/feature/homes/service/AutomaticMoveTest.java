@@ -183,6 +183,20 @@ class AutomaticMoveTest {
     }
 
     @Test
+    void the_directory_of_an_app_without_files_is_put_back_when_the_home_leaves() throws Exception {
+        leaveDirectory(holder);
+        assertThat(move(holder).reason()).isEmpty();
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("thesis=dear");
+
+        assertThat(move(n1).reason()).isEmpty();
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("thesis=dear");
+        assertThat(HomeClusterFixture.files(holder.home())).containsExactly("scratch=left");
+        assertThat(asideDirectories()).isEmpty();
+    }
+
+    @Test
     void a_manual_move_sets_the_old_copy_aside() throws Exception {
         assertThat(holder.move(true).reason()).isEmpty();
         assertThat(asideDirectories()).hasSize(1);
