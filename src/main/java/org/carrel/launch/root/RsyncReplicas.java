@@ -24,6 +24,7 @@ import org.carrel.base.Threads;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
+import org.carrel.base.file.MountPoints;
 import org.carrel.domain.home.HomeContents;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.HomeLabel.Transfer;
@@ -105,6 +106,13 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
     /// version in the previous replica (`$1`).
     private static final String KEEP_UNREADABLE =
             "exec rsync --recursive --links --perms --times --ignore-existing --link-dest=\"$1\" \"$1/\" \"$2/\"";
+
+    /// A script that fails if a folder belongs to another uid, because the user may be unable to empty that folder.
+    private static final String REQUIRE_OWN_FOLDERS = """
+            [ -z "$(find "$1" -xdev -type d ! -uid "$(id -u)" -print -quit)" ] && exit
+            echo 'a folder belongs to another user' >&2
+            exit 1
+            """;
 
     /// A script that deletes empty folders. It first opens the folders that their user had closed or made read-only.
     private static final String DELETE_EMPTY_FOLDERS = """
@@ -286,7 +294,16 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         // The import runs in another process, so only its directory shows that the home is about to be filled.
         if (Files.exists(home.resolveSibling(HomeImport.PARTIAL + user)))
             return new HomeContents(0, 0, "an import into it is running or was interrupted");
+        Optional<String> mount = mountIn(home);
+        if (mount.isPresent()) return new HomeContents(0, 0, mount.get() + " is a mount point");
         return HomeInspection.of(home, asOwner(user, home));
+    }
+
+    /// A bind mount can have the home's device number, so `find -xdev` does not stop at it.
+    private static Optional<String> mountIn(Path home) throws IOException {
+        Path real = home.toRealPath();
+        if (MountPoints.containing(real).equals(real)) return Optional.of(real.toString());
+        return MountPoints.below(real.toString()).stream().findFirst().map(it -> it.replaceAll("\\p{Cc}", "?"));
     }
 
     @Override
@@ -317,6 +334,10 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         if (homes.hasMembers(user) || homes.isOfSystemAccount(user))
             throw new IOException("the home directory of " + user + " cannot become a replica");
         Path home = existingHome(user);
+        // The directory is deleted with the user's rights when it expires as a snapshot.
+        Optional<String> mount = mountIn(home);
+        if (mount.isPresent()) throw new IOException(mount.get() + " is a mount point");
+        homes.replica(user).run(REQUIRE_OWN_FOLDERS, home);
         StoredCopy previous = labeledReplica(user, label);
         // This removes the remains of an interrupted transfer.
         Path incoming = homes.replica(user).prepare(ReplicaDirectory.INCOMING);

@@ -131,6 +131,26 @@ class ReplicasTest {
     }
 
     @Test
+    @Needs({RSYNC, Needs.Thing.ROOT, Needs.Thing.LOOP_DEVICE})
+    void a_home_with_a_mount_point_does_not_become_a_replica() throws Exception {
+        try (LoopDisk _ = new LoopDisk(home.resolve("data"))) {
+            assertThat(n1.replicas().inspect(ADA).obstacle()).endsWith("data is a mount point");
+            assertThatThrownBy(() -> n1.replicas().demote(ADA, HomeLabel.NONE.with(TRANSFER)))
+                    .hasMessageContaining("mount point");
+        }
+    }
+
+    @Test
+    @Needs({RSYNC, Needs.Thing.ROOT})
+    void a_home_with_a_folder_of_another_uid_does_not_become_a_replica() throws Exception {
+        Path folder = Files.createDirectory(home.resolve("handouts"));
+        Files.setAttribute(folder, "unix:uid", 12345);
+        assertThatThrownBy(() -> n1.replicas().demote(ADA, HomeLabel.NONE.with(TRANSFER)))
+                .isInstanceOf(IOException.class);
+        assertThat(folder).exists();
+    }
+
+    @Test
     void a_replica_omits_only_caches_special_files_and_excluded_files() throws Exception {
         Files.createDirectories(home.resolve("a directory"));
         Files.writeString(home.resolve("a directory/ü\n'$x"), "dear");
