@@ -18,6 +18,7 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileEntry;
@@ -69,7 +70,10 @@ record CourseFileResources(CourseStorage storage, StorageEraser eraser, Audit au
                         title.orElse(course.title()),
                         title.isEmpty(),
                         HomeInspector.ownerOf(id).value(),
-                        version.node()));
+                        storage.homes()
+                                .nodeOf(storage.homes().storageOf(id))
+                                .map(NodeName::value)
+                                .orElse("")));
         });
         courses.sort(Comparator.comparing(CourseFilesInfo::title).thenComparing(CourseFilesInfo::id));
         return ApiCall.items(courses);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.courses.api.CourseMember;
@@ -45,18 +46,28 @@ record HomeInspector(AccountFiles files, Accounts accounts, HomeLocator locator,
     }
 
     HomeVersion versionOf(AccountId account) {
-        return account.storageOwner()
-                .or(() -> accounts.ownerOf(account))
-                .flatMap(locator::entry)
+        return homeOwnerOf(account)
+                .flatMap(locator::origin)
                 .map(it -> new HomeVersion(it.version(), it.node().value()))
                 .orElse(HomeVersion.NONE);
+    }
+
+    /// Returns the node that stores the home now, which after a move is not the node of its version.
+    Optional<NodeName> nodeOf(AccountId account) {
+        return homeOwnerOf(account).flatMap(locator::entry).map(HomeLocations.Entry::node);
+    }
+
+    private Optional<Owner> homeOwnerOf(AccountId account) {
+        return account.storageOwner().or(() -> accounts.ownerOf(account));
     }
 
     /// Returns the failovers whose files are still missing, unless the home has not changed since the given version.
     List<Failovers.Failover> unreturnedSince(CourseMember student, HomeVersion since)
             throws IOException, InterruptedException {
-        HomeVersion now = versionOf(student.account());
-        return now.replaces(since) ? failovers.unreturned(student.user(), new NodeName(now.node())) : List.of();
+        Optional<NodeName> node = nodeOf(student.account());
+        return node.isPresent() && versionOf(student.account()).replaces(since)
+                ? failovers.unreturned(student.user(), node.get())
+                : List.of();
     }
 
     boolean exists(AccountId account, HomePath path, FileSource source) throws IOException, InterruptedException {

@@ -33,6 +33,7 @@ final class Arrival {
     private final Optional<Duration> timeLimit;
     private final AtomicLong bytes = new AtomicLong();
     private volatile int percent;
+    private Optional<Entry> formerLocation = Optional.empty();
 
     /// @param from the node with the files, or empty to create an empty home
     Arrival(MoveParts parts, Owner user, Optional<NodeName> from, MoveReason reason, Optional<Duration> timeLimit) {
@@ -157,6 +158,12 @@ final class Arrival {
         // The user may have continued with a replica while the response was on its way.
         if (!parts.registry.isHere(user))
             throw new IOException("the home directory of " + user + " has a new location");
+        formerLocation = Optional.of(new Entry(from.orElseThrow(), location.version() - 1, location.account()));
+    }
+
+    /// Returns the location that the source node has handed over. A node of 0.17.0 does not report it.
+    Optional<Entry> formerLocation() {
+        return formerLocation;
     }
 
     private static void cancelAt(HomeService source, String id) throws InterruptedException {

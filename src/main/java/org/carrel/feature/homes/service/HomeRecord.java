@@ -66,7 +66,7 @@ public record HomeRecord(
         return of(entry().merge(other.entry()));
     }
 
-    private static boolean isValid(String user, HomeRecord record) {
+    static boolean isValid(String user, HomeRecord record) {
         try {
             Owner.parse(user);
             return record.node != null && record.entry().version() > 0;

@@ -120,6 +120,11 @@ public final class HomeRegistry implements HomeLocator {
         return storedEntry(user).filter(entry -> isCurrent(user, entry));
     }
 
+    @Override
+    public Optional<Entry> origin(Owner user) {
+        return entry(user).map(current -> history.originOf(user, current));
+    }
+
     public Optional<NodeName> of(Owner user) {
         return entry(user).map(Entry::node);
     }

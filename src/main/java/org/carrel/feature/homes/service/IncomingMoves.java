@@ -165,7 +165,9 @@ final class IncomingMoves implements AutoCloseable {
                     .with("node", move.to())
                     .with("reason", arrival.reason().word()));
         try {
-            parts.registry.history().record(move, arrival.reason(), entry.version(), arrival.bytes());
+            parts.registry
+                    .history()
+                    .record(move, arrival.reason(), entry.version(), arrival.bytes(), arrival.formerLocation());
         } catch (IOException refused) {
             log.warn("could not record the move of a home directory user={} cause={}", move.user(), refused.toString());
         }

@@ -32,6 +32,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.feature.courses.api.CourseRosters;
 import org.carrel.feature.homes.api.Failovers;
+import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.support.FakeUsers;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
@@ -49,7 +50,19 @@ public final class AssignmentFixture implements CourseRosters {
     final FakeUsers users = new FakeUsers();
     final List<Failovers.Failover> unreturned = new ArrayList<>();
     private HomeLocations locations = HomeLocations.EMPTY;
-    final HomeInspector homes = new HomeInspector(files, users, () -> locations, (_, _) -> unreturned);
+    private HomeLocations origins = HomeLocations.EMPTY;
+    private final HomeLocator locator = new HomeLocator() {
+        @Override
+        public HomeLocations locations() {
+            return locations;
+        }
+
+        @Override
+        public Optional<HomeLocations.Entry> origin(Owner owner) {
+            return origins.entry(owner);
+        }
+    };
+    final HomeInspector homes = new HomeInspector(files, users, locator, (_, _) -> unreturned);
     final List<AccountId> erased = new ArrayList<>();
     /// The users who have a session of an app that no course lists.
     final Set<Owner> active = new HashSet<>();
@@ -119,8 +132,13 @@ public final class AssignmentFixture implements CourseRosters {
                 .toList();
     }
 
-    /// Records a new location for a home, as a move or a failover does.
+    /// Records a new location for a home, as a failover does.
     void relocate(Owner owner) {
+        moveCompletely(owner);
+        origins = origins.with(owner, locations.entry(owner).orElseThrow());
+    }
+
+    void moveCompletely(Owner owner) {
         long version = locations.entry(owner).map(HomeLocations.Entry::version).orElse(1L);
         locations = locations.with(owner, new HomeLocations.Entry(new NodeName("n2"), version + 1));
     }

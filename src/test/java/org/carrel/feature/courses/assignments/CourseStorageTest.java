@@ -235,6 +235,19 @@ class CourseStorageTest extends AssignmentSteps {
     }
 
     @Test
+    void a_complete_move_repeats_no_handout_and_blames_no_failure_even_without_the_marker() throws Exception {
+        course.unreturned.add(new Failovers.Failover(new NodeName("n3"), Instant.EPOCH));
+        course.relocate(STUDENT);
+        handOut();
+        files.move("s1/", "deleted/");
+        course.moveCompletely(STUDENT);
+        assertThat(seenBy("lea").get("waiting")).isEmpty();
+        advance(HOUR);
+        assertThat(files.stored.tailMap("s1")).isEmpty();
+        assertThat(archive().get("summary.csv")).doesNotContain("may be missing");
+    }
+
+    @Test
     void a_folders_name_does_not_prove_a_failover() throws Exception {
         handOut();
         files.put("s1/" + RETURNED + folder + "task.R", "solved");

@@ -361,4 +361,11 @@ class AutomaticMoveTest {
         assertThat(writers()).isSubsetOf(List.of(isCommitted ? holder : n1));
         reconnectAndAssertOneWriterWith("thesis=dear");
     }
+
+    @Test
+    void a_complete_move_keeps_the_origin_of_the_home() throws Exception {
+        var before = n1.registry.entry(ADA).orElseThrow();
+        assertThat(move(holder).state()).isEqualTo(Move.State.DONE);
+        assertThat(holder.registry.origin(ADA)).contains(before);
+    }
 }

@@ -99,7 +99,7 @@ public final class HomeAccess {
     public void recordMove(Owner user, Entry location, MoveReason reason) throws IOException {
         HomeService.Move move = new HomeService.Move(
                 user, Optional.empty(), location.node(), HomeService.Move.State.DONE, 0, "", Instant.EPOCH);
-        registry.history().record(move, reason, location.version(), 0);
+        registry.history().record(move, reason, location.version(), 0, Optional.empty());
     }
 
     public Optional<MoveDecision.LastMove> lastMove(Owner user, NodeName home) {

@@ -81,7 +81,7 @@ class MoveAdviserTest {
     @Test
     void only_a_drain_undoes_a_manual_move_within_a_week() throws IOException {
         Move move = new Move(ADA, Optional.empty(), N1, Move.State.DONE, 0, "", clock.instant());
-        homes.registry().history().record(move, MoveReason.MANUAL, 1, 0);
+        homes.registry().history().record(move, MoveReason.MANUAL, 1, 0, Optional.empty());
         assertThat(mayMove(Reach.UP, false)).isFalse();
         assertThat(mayMove(Reach.UP, true)).isTrue();
         clock.advance(MoveDecision.MANUAL_STAY.plusSeconds(1));

@@ -60,7 +60,7 @@ class HomeMoveReportTest {
 
     private void complete(String user, Instant at) {
         homes.put(new UserId(user), new HomeLocations.Entry(OTHER, 2));
-        history.put(user, new Completed("n1", "n7", "full", 2, 17, at));
+        history.put(user, new Completed("n1", "n7", "full", 2, 17, at, null));
     }
 
     private void start(String user, Move.State state, Instant since) {
