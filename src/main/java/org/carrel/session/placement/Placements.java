@@ -239,6 +239,7 @@ public final class Placements implements Starts, AutoCloseable {
         }
         placement.submit(new PlacementEvent.Renew());
         if (start.elsewhere()) placement.submit(new PlacementEvent.StartElsewhere());
+        if (known != null) quotaClient.renew(start, app);
         PlacementStage placementStage = placement.awaitResult(timeoutFor(start), true);
         if (!start.waits()) placementStage = awaitWhileBusy(placement, placementStage, arrivalNanos);
         if (placementStage instanceof PlacementStage.Finished(var placementOutcome))

@@ -49,6 +49,9 @@ final class QuotaClient {
     /// The interval at which a waiting request polls the quota server.
     static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
+    /// A permit lasts 15 seconds longer than a request that nobody polls, so it must be renewed within that time.
+    private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(10);
+
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     static final Message OVERLOADED =
@@ -98,6 +101,20 @@ final class QuotaClient {
                 ? requestPermit(start, limits)
                 : unanswered(start, Message.of("start.joining", "this server is still joining the cluster"));
         return refusal.filter(any -> !returns).map(this::withEstimatedWait);
+    }
+
+    /// Keeps the permit of a request that waits for a node or for its home. The request has been admitted, so it
+    /// continues even if the quota server does not respond.
+    void renew(SessionRequest start, App app) throws InterruptedException {
+        Instant renewedUntil =
+                parts.time().instant().minus(RENEWAL_INTERVAL).plus(PlacementState.RENEWAL_TIMEOUT);
+        synchronized (tracked) {
+            TrackedRequest known =
+                    tracked.get(new Request(start.key(), start.ticket().value()));
+            if (known == null || known.until().isAfter(renewedUntil)) return;
+        }
+        List<Limit> limits = allowance(app, start.key().owner()).limits();
+        if (!limits.isEmpty()) requestPermit(start, limits);
     }
 
     /// See `WeeklyHours.areSpent`.

@@ -221,4 +221,20 @@ class GatewayLimitsTest {
                     () -> asked.placements.start(start("ada", "a", "r", true)) instanceof StartResult.Granted);
         }
     }
+
+    @Test
+    void a_request_keeps_its_permit_during_a_long_wait() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1);
+                Placements placements = lab.node(1).placements) {
+            lab.rules = people(perUser(1));
+            placements.start(start("ben", "a", "r0", false));
+            lab.gossip();
+            for (int i = 0; i < 3; i++) {
+                lab.skippedTime = Duration.ofSeconds(15L * i);
+                lab.skippedServerTime = Duration.ofSeconds(40L * i);
+                assertThat(placements.start(start("ada", "a", "r1", true))).isInstanceOf(StartResult.Waiting.class);
+            }
+            assertThat(placements.start(start("ada", "b", "r2", false))).isInstanceOf(StartResult.Limited.class);
+        }
+    }
 }

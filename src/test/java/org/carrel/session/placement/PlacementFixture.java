@@ -116,7 +116,8 @@ final class PlacementFixture implements AutoCloseable {
                             List.of()),
                     1);
             homes = homesOf.apply(name);
-            answers = new PlacementCallHandler(name, this, homes, InstantSource.system());
+            answers = new PlacementCallHandler(
+                    name, this, homes, () -> Instant.now().plus(skippedServerTime));
             answers.enableQuotaServer(board, appCatalog);
             board.publish(new View(0, Map.of(), Map.of(), List.of(facts()), Map.of()));
             placements = new Placements(new Placements.Parts(
@@ -309,6 +310,9 @@ final class PlacementFixture implements AutoCloseable {
 
     /// How far the placements' clock is ahead of the system clock.
     volatile Duration skippedTime = Duration.ZERO;
+
+    /// How far the clock of the lock servers and the quota server is ahead of the system clock.
+    volatile Duration skippedServerTime = Duration.ZERO;
 
     /// The group rules. Every user is in the group `people`.
     volatile GroupRules rules = GroupRules.NONE;
