@@ -9,6 +9,7 @@ import java.util.Set;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.node.NodeAnswer.Report;
+import org.carrel.domain.user.Owner;
 
 /// The state machine for one start request, which finds the key's existing session or a node for a new session. The
 /// gateway that received the request keeps the state.
@@ -186,9 +187,35 @@ public final class PlacementState {
     /// Updates the location of the user's home directory. The directory can move while the user waits, for example
     /// when its replica is promoted. If a placement attempt is in progress, this method changes nothing.
     public PlacementState withCurrentHome(HomeLocation home) {
-        if (!isPaused() || !(home instanceof HomeLocation.Local(var node, var _)) || node.isEmpty()) return this;
-        Request moved = new Request(request.placementRequest().with(home), request.requestId(), request.requester());
+        if (!isPaused() || !(home instanceof HomeLocation.Local(var recorded, var storage))) return this;
+        Optional<NodeName> node = recorded.isEmpty() && storage.isEmpty() ? betterNewHome() : recorded;
+        if (node.isEmpty()) return this;
+        PlacementRequest current = request.placementRequest().with(new HomeLocation.Local(node, storage));
+        Request moved = new Request(current, request.requestId(), request.requester());
         return new PlacementState(moved, knownNodes, phase, stage, progress);
+    }
+
+    /// Returns another node for a user without a home, if the selected node has become full or unsuitable. The
+    /// selection stays if a session may have created the home on that node.
+    private Optional<NodeName> betterNewHome() {
+        PlacementRequest current = request.placementRequest();
+        if (!(current.home() instanceof HomeLocation.Local local)
+                || !progress.unconfirmed().isEmpty()) return Optional.empty();
+        Optional<KnownNode> selected = local.node().flatMap(knownNodes::member).filter(KnownNode::isUp);
+        if (selected.isEmpty()) return Optional.empty();
+        boolean isEligible = Eligibility.of(selected.get(), current).isEmpty();
+        if (isEligible && current.fitsIn(selected.get().load())) return Optional.empty();
+        Owner user = current.key().owner();
+        return knownNodes
+                .newHome(current)
+                .flatMap(knownNodes::member)
+                .filter(other -> !isEligible || current.fitsIn(other.load()))
+                .filter(_ -> selected.get()
+                        .keys()
+                        .filter(keys ->
+                                keys.stream().noneMatch(key -> key.owner().equals(user)))
+                        .isPresent())
+                .map(KnownNode::name);
     }
 
     public PlacementStage stage() {

@@ -190,4 +190,22 @@ class PlacementsHomesTest {
             assertThat(session(start.get()).node()).isEqualTo(lab.node(1).name);
         }
     }
+
+    @Test
+    void a_queued_user_without_a_home_takes_whichever_node_gets_room() throws Exception {
+        for (int number = 1; number <= 2; number++)
+            try (PlacementFixture lab = new PlacementFixture(this::homes, 1, 1);
+                    Placements placements = lab.node(1).placements) {
+                for (String user : new String[] {"ben", "cy"}) {
+                    session(placements.start(immediateRequest(user, "t" + user)));
+                    lab.gossip();
+                }
+                assertThat(placements.start(PlacementFixture.waitingRequest("ada", "t1")))
+                        .isInstanceOf(StartResult.Waiting.class);
+                PlacementFixture.Node free = lab.node(number);
+                free.end(free.live().getFirst().id());
+                lab.gossip();
+                Await.until("her session starts on the free node", () -> free.live().size() == 1);
+            }
+    }
 }
