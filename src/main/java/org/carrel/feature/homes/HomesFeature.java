@@ -239,7 +239,14 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
                 new LocalMovePlanner(homes, running.placements()::knownNodes, cluster.views, cluster.nodes, node.time);
         boolean hasReplicas = node.settings.of(ReplicaSettings.SECTION).isPresent();
         MoveAdviser adviser = new MoveAdviser(
-                homes, planner, running.placements(), cluster.views, cluster.nodes, isEnabled, hasReplicas);
+                homes,
+                planner,
+                running.placements(),
+                cluster.views,
+                cluster.nodes,
+                isEnabled,
+                hasReplicas,
+                owner -> node.settings.sessions().accounts().accountOf(owner).isPresent());
         node.extensions.provide(MovePlanner.class, planner);
         node.extensions.provide(HomeMobility.class, adviser);
         homes.adviseWith(adviser);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.Views;
@@ -26,6 +27,8 @@ import org.slf4j.LoggerFactory;
 /// Answers a placement's question whether its home moves, by asking the leading gateway.
 /// @param isEnabled whether the settings allow automatic moves
 /// @param hasReplicas whether the settings allow replicas
+/// @param hasSystemAccount tests whether the settings assign a system account. Only predictions use it, because the
+///     source node knows who really owns a home
 public record MoveAdviser(
         LocalHomes homes,
         MovePlanner local,
@@ -33,7 +36,8 @@ public record MoveAdviser(
         Views views,
         Nodes nodes,
         BooleanSupplier isEnabled,
-        boolean hasReplicas)
+        boolean hasReplicas,
+        Predicate<Owner> hasSystemAccount)
         implements HomeMobility {
     private static final Logger log = LoggerFactory.getLogger(MoveAdviser.class);
 
@@ -56,12 +60,13 @@ public record MoveAdviser(
         }
     }
 
-    /// See `Homes.mayMove`. Only a group folder keeps a home on a draining node.
+    /// See `Homes.mayMove`. Only a group folder or a system account keeps a home on a draining node.
     boolean mayMove(PlacementRequest placement, KnownNodes known) {
         if (reasonNotToMove().isPresent()) return false;
         Optional<MoveRequest> request = MoveRequest.of(placement, known, Duration.ZERO);
         if (request.isEmpty()) return false;
         Owner owner = request.get().owner();
+        if (owner instanceof UserId && hasSystemAccount.test(owner)) return false;
         if (!request.get().homeProblem().equals(Optional.of(MoveReason.DRAINING))) return mayMoveIfFull(owner);
         return homes.registry()
                 .of(owner)

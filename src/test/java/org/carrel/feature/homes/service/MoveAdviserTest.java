@@ -39,6 +39,7 @@ class MoveAdviserTest {
     private final ViewPublisher views = new ViewPublisher();
     private LocalHomes homes;
     private boolean isEnabled = true;
+    private boolean hasSystemAccount;
 
     @BeforeEach
     void createHome() throws IOException {
@@ -47,7 +48,7 @@ class MoveAdviserTest {
                 new HomeRegistry(N1, Stores.inMemory(clock), Accounts.BY_NAME), key -> Optional.of(key.owner()));
         homes.recordStart(NOTEBOOK);
         // A prediction asks no other node.
-        homes.adviseWith(new MoveAdviser(homes, null, null, views, null, () -> isEnabled, true));
+        homes.adviseWith(new MoveAdviser(homes, null, null, views, null, () -> isEnabled, true, _ -> hasSystemAccount));
     }
 
     @AfterEach
@@ -95,6 +96,13 @@ class MoveAdviserTest {
                     assertThat(method.getName()).isEqualTo("folderNodesOf");
                     return Set.of(N1);
                 }));
+        assertThat(mayMove(Reach.UP, false)).isFalse();
+        assertThat(mayMove(Reach.UP, true)).isFalse();
+    }
+
+    @Test
+    void the_home_of_a_system_account_is_expected_to_stay() {
+        hasSystemAccount = true;
         assertThat(mayMove(Reach.UP, false)).isFalse();
         assertThat(mayMove(Reach.UP, true)).isFalse();
     }
