@@ -49,7 +49,7 @@ final class QuotaClient {
     /// The interval at which a waiting request polls the quota server.
     static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /// A permit lasts 15 seconds longer than a request that nobody polls, so it must be renewed within that time.
+    /// A permit outlasts a request that nobody polls by 15 seconds, so it must be renewed within that time.
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(10);
 
     private static final Duration RETRY = Duration.ofSeconds(5);
@@ -103,8 +103,8 @@ final class QuotaClient {
         return refusal.filter(any -> !returns).map(this::withEstimatedWait);
     }
 
-    /// Keeps the permit of a request that waits for a node or for its home. The request has been admitted, so it
-    /// continues even if the quota server does not respond.
+    /// Keeps the permit of a request that waits for a node or for its home. The request has been admitted, so
+    /// it continues even if the quota server does not respond.
     void renew(SessionRequest start, App app) throws InterruptedException {
         Instant renewedUntil =
                 parts.time().instant().minus(RENEWAL_INTERVAL).plus(PlacementState.RENEWAL_TIMEOUT);

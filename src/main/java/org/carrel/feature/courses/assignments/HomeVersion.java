@@ -2,8 +2,9 @@ package org.carrel.feature.courses.assignments;
 
 import java.util.Comparator;
 
-/// Changes when a home is replaced, for example by a replica, but not when it moves with all its files. A file that
-/// was written to one version may be missing in the next. The component names are stored and must not change.
+/// Changes when a home is replaced, for example by a replica, but not when it moves with all its files. A file
+/// that was written to one version may be missing in the next. The component names are stored and must not
+/// change.
 public record HomeVersion(long number, String node) {
     /// The home has no recorded location, because it is new or on a shared file system.
     static final HomeVersion NONE = new HomeVersion(0, "");

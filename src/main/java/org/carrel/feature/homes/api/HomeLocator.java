@@ -14,8 +14,8 @@ public interface HomeLocator {
         return locations().entry(owner);
     }
 
-    /// Returns the earliest location since which the home has only moved with all its files. A failover or a move
-    /// without files changes the result, whereas a complete move does not.
+    /// Returns the earliest location since which the home has only moved with all its files. A failover or a
+    /// move without files changes the result, whereas a complete move does not.
     default Optional<HomeLocations.Entry> origin(Owner owner) {
         return entry(owner);
     }

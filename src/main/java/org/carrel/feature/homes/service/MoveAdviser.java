@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /// Answers a placement's question whether its home moves, by asking the leading gateway.
 /// @param isEnabled whether the settings allow automatic moves
 /// @param hasReplicas whether the settings allow replicas
-/// @param hasSystemAccount tests whether the settings assign a system account. Only predictions use it, because the
-///     source node knows who really owns a home
+/// @param hasSystemAccount tests whether the settings assign a system account. Only predictions use it, because
+///     the source node knows who really owns a home
 public record MoveAdviser(
         LocalHomes homes,
         MovePlanner local,
