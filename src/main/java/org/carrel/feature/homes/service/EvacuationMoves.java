@@ -54,6 +54,9 @@ public final class EvacuationMoves {
     private final Map<Owner, NodeName> moving = new ConcurrentHashMap<>();
     private final Map<Owner, Failure> failures = new ConcurrentHashMap<>();
 
+    /// The homes that this process has offered to other nodes. The history of moves arrives a moment too late.
+    private final Set<Owner> offered = ConcurrentHashMap.newKeySet();
+
     /// @param destinations the nodes to which a move of the home has failed
     private record Failure(String cause, int count, Set<NodeName> destinations, Instant retryAt) {}
 
@@ -158,6 +161,7 @@ public final class EvacuationMoves {
     }
 
     private boolean start(Owner owner, NodeName to) throws InterruptedException {
+        offered.add(owner);
         moving.put(owner, to);
         try {
             Answer<Move> answer =
@@ -196,6 +200,21 @@ public final class EvacuationMoves {
                 new Failure(
                         cause, last.count() + 1, destinations, time.instant().plus(delay)));
         moving.remove(owner);
+    }
+
+    /// Returns the homes that have recently left this node, for whatever reason.
+    Set<Owner> departed() {
+        Set<Owner> departed = new HashSet<>(offered);
+        Map<String, MoveHistory.Completed> history = homes.registry().history().all();
+        Map<Owner, HomeLocations.Entry> locations = homes.registry().all().entries();
+        for (Owner owner : locations.keySet()) {
+            MoveHistory.Completed move = history.get(owner.value());
+            if (move != null && homes.me().value().equals(move.from())) departed.add(owner);
+        }
+        departed.removeIf(owner -> !owner.hasPersistentHome()
+                || !locations.containsKey(owner)
+                || homes.registry().isHere(owner));
+        return departed;
     }
 
     EvacuationProgress progress(Set<Owner> folders) {

@@ -142,13 +142,15 @@ public final class LocalDrainService implements DrainService, AutoCloseable {
             homes = storage.get().moves().progress(ownersOf(folders));
             // Reading the disk is expensive, and cannot change the verdict while homes are moving.
             if (!homes.isBusy()) setAside = storage.get().copies().setAside();
-            replicas = storage.get().copies().replicas();
+            replicas = storage.get().copies().replicas(storage.get().moves().departed());
+            // A replica may have become a home while the other nodes were asked.
+            if (homes.count() == 0) homes = storage.get().moves().progress(ownersOf(folders));
         }
         for (EvacuationProgress part : List.of(homes, replicas, setAside)) {
             left.addAll(part.left());
             notes.addAll(part.notes());
         }
-        isBusy |= homes.isBusy() || replicas.isBusy() || isSettling && setAside.count() > 0;
+        isBusy |= homes.isBusy() || replicas.isBusy() || setAside.isBusy() || isSettling && setAside.count() > 0;
         boolean isRemovable = left.isEmpty() && homes.count() == 0 && replicas.count() == 0;
         return new DrainInfo(
                 parts.me().value(), true, isBusy, isRemovable, homes.count(), replicas.count(), List.of(), left, notes);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.DrainItem;
+import org.carrel.base.Alert;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.View;
@@ -35,7 +36,9 @@ public record RemainingCopies(
         return partners;
     }
 
-    EvacuationProgress replicas() throws IOException, InterruptedException {
+    /// @param departed the homes that have left this node. After a move by archive, such a home has no replica here,
+    ///     and its set-aside directory is its only other copy
+    EvacuationProgress replicas(Set<Owner> departed) throws IOException, InterruptedException {
         if (local.isEmpty()) return EvacuationProgress.DONE;
         View view = views.current();
         Map<NodeName, Inventory> responses = new HashMap<>(ClusterReplicas.inventories(nodes, view, TIMEOUT));
@@ -56,15 +59,23 @@ public record RemainingCopies(
         List<Owner> orphaned = new ArrayList<>();
         List<Owner> unplaced = new ArrayList<>();
         List<Owner> slow = new ArrayList<>();
+        List<Owner> endangered = new ArrayList<>();
+        Map<Owner, Replica> here = new HashMap<>();
+        local.get().stored().replicas().forEach(it -> here.put(it.user(), it));
+        Set<Owner> owners = new HashSet<>(departed);
+        owners.addAll(here.keySet());
         int underWay = 0;
-        for (Replica replica : local.get().stored().replicas()) {
-            Owner user = replica.user();
+        for (Owner user : owners) {
+            if (homes.registry().isHere(user)) continue;
             Optional<NodeName> home = homes.registry().of(user);
-            if (homes.registry().isHere(user) || isCovered(replica, home, elsewhere)) continue;
-            if (home.filter(responses::containsKey).isEmpty()) orphaned.add(user);
-            // No node could take the replica, as the note below says.
-            else if (staying.equals(Set.of(home.get()))) continue;
-            else if (withRoom.stream().allMatch(home.get()::equals)) unplaced.add(user);
+            // A former home has the files that other replicas exclude, so it must stay while the home may be lost.
+            boolean mayBeLost = home.filter(it -> !responses.containsKey(it)).isPresent();
+            if (!mayBeLost && isCovered(user, Optional.ofNullable(here.get(user)), home, elsewhere)) continue;
+            if (mayBeLost || home.isEmpty()) orphaned.add(user);
+            else if (staying.equals(Set.of(home.get()))) {
+                // No node could take the replica, as the note below says.
+                if (mayLackFiles(responses.getOrDefault(home.get(), Inventory.EMPTY))) endangered.add(user);
+            } else if (withRoom.stream().allMatch(home.get()::equals)) unplaced.add(user);
             else if (older.contains(home.get())) slow.add(user);
             else underWay++;
         }
@@ -74,6 +85,11 @@ public record RemainingCopies(
                         orphaned,
                         "the home's node is not responding, or does not replicate homes",
                         "Start that node. If it is lost, run `carrel home restore USER`."),
+                DrainItem.of(
+                        "replicas",
+                        endangered,
+                        "the only other node reports an error about its home directories",
+                        "Fix the error that the Administration page shows."),
                 DrainItem.of(
                         "replicas",
                         unplaced,
@@ -89,17 +105,25 @@ public record RemainingCopies(
             notes.add("Without " + homes.me() + ", the homes will have no replica, because only "
                     + staying.iterator().next() + " remains. Add a node, or make backups.");
         notes.add("The earlier versions of files that are stored on " + homes.me() + " go with the machine.");
-        return new EvacuationProgress(
-                underWay + orphaned.size() + unplaced.size() + slow.size(), underWay > 0, left, notes);
+        int count = underWay + left.stream().mapToInt(DrainItem::count).sum();
+        return new EvacuationProgress(count, underWay > 0, left, notes);
+    }
+
+    /// An error about sending replicas says nothing about the homes, and this node's full disk may be its cause.
+    private static boolean mayLackFiles(Inventory homeNode) {
+        return homeNode.problems().stream()
+                .anyMatch(it ->
+                        it.severity() == Alert.Severity.ERROR && !it.key().contains("replica"));
     }
 
     /// A copy on the home's own disk is no protection.
+    /// @param own this node's replica. Without one, any replica is enough
     private static boolean isCovered(
-            Replica replica, Optional<NodeName> home, Map<NodeName, Map<Owner, Replica>> elsewhere) {
+            Owner user, Optional<Replica> own, Optional<NodeName> home, Map<NodeName, Map<Owner, Replica>> elsewhere) {
         return elsewhere.entrySet().stream()
                 .filter(each -> !home.equals(Optional.of(each.getKey())))
-                .flatMap(each -> Optional.ofNullable(each.getValue().get(replica.user())).stream())
-                .anyMatch(other -> other.isAsNewAs(replica));
+                .flatMap(each -> Optional.ofNullable(each.getValue().get(user)).stream())
+                .anyMatch(other -> own.isEmpty() || other.isAsNewAs(own.get()));
     }
 
     /// Reads the disk, and reports the files that have not reached their owner's current home.
@@ -120,7 +144,9 @@ public record RemainingCopies(
         List<String> notes = hasOwnerless
                 ? List.of("The set-aside files of removed users on " + homes.me() + " go with the machine.")
                 : List.of();
-        return new EvacuationProgress(waiting.size(), false, List.of(item), notes);
+        // The source of a move sets its directory aside only after the destination has finished.
+        boolean isBusy = waiting.stream().anyMatch(homes::isChanging);
+        return new EvacuationProgress(waiting.size(), isBusy, List.of(item), notes);
     }
 
     private boolean mustBeReturned(StoredCopy copy) {

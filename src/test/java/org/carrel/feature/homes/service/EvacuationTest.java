@@ -14,10 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.DrainInfo;
 import org.carrel.api.DrainItem;
+import org.carrel.base.Alert;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
 import org.carrel.launch.GroupFolder;
 import org.carrel.support.Await;
@@ -109,6 +111,40 @@ class EvacuationTest {
         assertThat(lab.other(n1, holder).replica()).isPresent();
         assertThat(service.status().removable()).isTrue();
         assertThat(lab.filesOf(ADA)).contains("note=first");
+    }
+
+    @Test
+    void a_home_that_left_no_replica_behind_keeps_its_node_until_it_has_one() throws Exception {
+        LocalDrainService service = serviceOf(n1);
+        service.evacuate();
+        assertThat(lab.node(2).move(true).state()).isEqualTo(HomeService.Move.State.DONE);
+        lab.syncNodes();
+        assertThat(n1.replica()).isEmpty();
+        assertThat(service.status()).returns(1, DrainInfo::replicas).returns(false, DrainInfo::removable);
+        lab.node(2).round();
+        assertThat(service.status().removable()).isTrue();
+    }
+
+    @Test
+    void a_former_home_keeps_its_node_while_the_new_home_node_does_not_respond() throws Exception {
+        lab.replicate(n1);
+        Machine holder = lab.replicaNode();
+        LocalDrainService service = serviceOf(n1);
+        service.evacuate();
+        finishMoves();
+        holder.round();
+        lab.cutOff(holder);
+        assertThat(service.status().removable()).isFalse();
+    }
+
+    @Test
+    void the_only_replica_keeps_its_node_while_the_home_node_reports_missing_files() throws Exception {
+        lab.replicate(n1);
+        LocalDrainService service = serviceOf(lab.replicaNode());
+        see(up(n1));
+        Message missing = Message.of("files.recovery-failed", "the files are missing");
+        n1.replicas.start(() -> List.of(new Alert(missing, "Check the disk", Alert.Severity.ERROR, "ada", false)));
+        assertThat(service.evacuate().removable()).isFalse();
     }
 
     @Test
