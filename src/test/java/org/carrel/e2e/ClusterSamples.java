@@ -18,6 +18,7 @@ record ClusterSamples(RunningRelease release) {
         assertAll(
                 this::storeNodeMetadata,
                 this::storeDeletedFolder,
+                this::storeHomeMove,
                 this::storeReplicaAndRevokedNode,
                 this::storeRevision,
                 ClusterSamples::storeCertificate);
@@ -30,6 +31,14 @@ record ClusterSamples(RunningRelease release) {
 
     private void storeDeletedFolder() throws Exception {
         release.send("DELETE", "/folders/retired", RunningRelease.ADMIN_PASSWORD, "");
+    }
+
+    /// A move without files needs no second node, and leaves the other samples' homes alone.
+    private void storeHomeMove() throws Exception {
+        release.postWithPassword(
+                "/users", "{'user':'mia','groups':['staff'],'password':'%s'}".formatted(RunningCarrel.PASSWORD));
+        release.post("/homes/mia/move", "{'to':'n1','files':false}");
+        release.expect("the move of a home", "/home-moves", "'mia'", "'manual'");
     }
 
     private void storeReplicaAndRevokedNode() throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -12,14 +13,19 @@ import java.util.Optional;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsFixture;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.backup.service.BackupArchive.CompletePart;
 import org.carrel.feature.backup.service.BackupArchive.Trailer;
+import org.carrel.feature.homes.HomesFeature;
+import org.carrel.feature.homes.api.StoredHomes;
 import org.carrel.support.FakeNode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,6 +59,20 @@ class MovedHomesBackupTest {
         assertThat(end.missing()).anyMatch(it -> it.contains("of ada may be missing"));
         assertThat(homes(end)).containsExactly("n2/" + HOME);
         assertThat(end.movedHomes()).isEqualTo(HomeLocations.EMPTY);
+    }
+
+    @Test
+    void a_restored_store_gets_the_new_location_unless_it_has_a_later_one(@TempDir Path directory) throws Exception {
+        HomeLocations moved = backup(PartNames.LEDGER).movedHomes();
+        Settings settings = new SettingsFixture(directory).settings();
+        StoredHomes stored = new HomesFeature();
+        stored.mergeLocations(settings, BEFORE);
+        stored.mergeLocations(settings, moved);
+        assertThat(stored.storedLocations(settings).of(ADA)).contains(N1);
+
+        stored.mergeLocations(settings, HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
+        stored.mergeLocations(settings, moved);
+        assertThat(stored.storedLocations(settings).of(ADA)).contains(N2);
     }
 
     private static List<String> homes(Trailer end) {
