@@ -1,7 +1,5 @@
 package org.carrel.config;
 
-import org.carrel.feature.homes.MoveSettings;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
@@ -68,6 +66,7 @@ import org.carrel.feature.compat.maat.MaatSettings;
 import org.carrel.feature.courses.teaching.TeachingSettings;
 import org.carrel.feature.environments.EnvironmentsFeature;
 import org.carrel.feature.folders.FoldersSection;
+import org.carrel.feature.homes.MoveSettings;
 import org.carrel.feature.homes.ReplicaSettings;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.notices.Notice;
@@ -173,7 +172,8 @@ class SettingsTest {
                         .with(AcmeSettings.SECTION, Optional.empty())
                         .with(InsideSettings.SECTION, InsideSettings.DEFAULT)
                         .with(PoolSettings.SECTION, List.of())
-                        .with(MoveSettings.SECTION, true).with(ReplicaSettings.SECTION, Optional.of(ReplicaLimits.DEFAULT))
+                        .with(MoveSettings.SECTION, true)
+                        .with(ReplicaSettings.SECTION, Optional.of(ReplicaLimits.DEFAULT))
                         .with(
                                 DiskLimits.SECTION,
                                 new DiskLimits(
@@ -665,7 +665,8 @@ class SettingsTest {
                         .with(AcmeSettings.SECTION, Optional.empty())
                         .with(InsideSettings.SECTION, InsideSettings.DEFAULT)
                         .with(PoolSettings.SECTION, List.of())
-                        .with(MoveSettings.SECTION, false).with(
+                        .with(MoveSettings.SECTION, false)
+                        .with(
                                 ReplicaSettings.SECTION,
                                 Optional.of(new ReplicaLimits(Duration.ofMinutes(10), 5 << 20, 30)))
                         .with(

@@ -1,12 +1,11 @@
 package org.carrel.feature.homes;
 
-import org.carrel.base.yaml.SettingScope;
-
 import static org.carrel.base.yaml.ValueType.flag;
 
 import java.nio.file.Path;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.config.CoreKeys;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
@@ -15,7 +14,9 @@ import org.carrel.domain.Defaults;
 /// Reads the setting `homes.automatic-moves`.
 public final class MoveSettings {
     private static final Setting<Boolean> AUTOMATIC_MOVES = Setting.of("automatic-moves", flag())
-            .scope(SettingScope.SHARED).live().byDefault(false)
+            .scope(SettingScope.SHARED)
+            .live()
+            .byDefault(false)
             .changedIn(Defaults.V0_18, true)
             .help("Whether a home directory [moves to another node](homes.md#automatic-moves) when its user starts an"
                     + " app, and its node is draining, full or much busier.");

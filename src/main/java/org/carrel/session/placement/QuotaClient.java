@@ -106,8 +106,7 @@ final class QuotaClient {
     /// Keeps the permit of a request that waits for a node or for its home. The request has been admitted, so
     /// it continues even if the quota server does not respond.
     void renew(SessionRequest start, App app) throws InterruptedException {
-        Instant renewedUntil =
-                parts.time().instant().minus(RENEWAL_INTERVAL).plus(PlacementState.RENEWAL_TIMEOUT);
+        Instant renewedUntil = parts.time().instant().minus(RENEWAL_INTERVAL).plus(PlacementState.RENEWAL_TIMEOUT);
         synchronized (tracked) {
             TrackedRequest known =
                     tracked.get(new Request(start.key(), start.ticket().value()));

@@ -205,7 +205,8 @@ class PlacementsHomesTest {
                 PlacementFixture.Node free = lab.node(number);
                 free.end(free.live().getFirst().id());
                 lab.gossip();
-                Await.until("her session starts on the free node", () -> free.live().size() == 1);
+                Await.until(
+                        "her session starts on the free node", () -> free.live().size() == 1);
             }
     }
 }

@@ -72,7 +72,9 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
         // its content.
         if (replica.label().equals(HomeLabel.NONE)) return !home.exists();
         // A move was interrupted before its files took the place of a directory that an app without files has left.
-        if (replica.holder().equals(node) && !replica.isEmpty() && replica.label().outranks(home.label())) return true;
+        if (replica.holder().equals(node)
+                && !replica.isEmpty()
+                && replica.label().outranks(home.label())) return true;
         return switch (home.content()) {
             case MISSING -> true;
             case EMPTY ->

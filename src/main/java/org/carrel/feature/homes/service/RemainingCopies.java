@@ -112,8 +112,8 @@ public record RemainingCopies(
     /// An error about sending replicas says nothing about the homes, and this node's full disk may be its cause.
     private static boolean mayLackFiles(Inventory homeNode) {
         return homeNode.problems().stream()
-                .anyMatch(it ->
-                        it.severity() == Alert.Severity.ERROR && !it.key().contains("replica"));
+                .anyMatch(
+                        it -> it.severity() == Alert.Severity.ERROR && !it.key().contains("replica"));
     }
 
     /// A copy on the home's own disk is no protection.

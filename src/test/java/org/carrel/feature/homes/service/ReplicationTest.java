@@ -221,7 +221,7 @@ class ReplicationTest {
     @Test
     void snapshots_are_unshared_from_a_restored_home_as_soon_as_the_disk_has_room() throws Exception {
         // A small file with a recent change time would be sent again instead of being linked.
-n1.writeInSession("old", "kept".repeat(2000));
+        n1.writeInSession("old", "kept".repeat(2000));
         Files.setLastModifiedTime(n1.home().resolve("old"), FileTime.from(Instant.EPOCH.plusSeconds(60)));
         replicatedNote("first");
         Machine second = replicatedNote("the second");
