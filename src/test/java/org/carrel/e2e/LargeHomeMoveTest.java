@@ -17,6 +17,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.ProgramJar;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,6 +35,7 @@ class LargeHomeMoveTest {
     /// The default bandwidth allows the first copy of a gigabyte in 48 seconds.
     private static final Duration FIRST_COPY_TIMEOUT = Duration.ofMinutes(5);
 
+    private static final Duration UNSHARING_TIMEOUT = Duration.ofMinutes(4);
     private static final String USER = SeededState.name(0);
     private static final String NOTES = "notes.txt";
     private static final String DRAFT = "the first draft";
@@ -47,6 +49,11 @@ class LargeHomeMoveTest {
     void a_start_with_a_move_sends_only_the_difference_and_takes_little_longer() throws Exception {
         try (ThreeMachines machines = new ThreeMachines(0)) {
             new SeededState(1, 1, 0).writeWithHomesOnFirstNode(machines, (_, home) -> writeFiles(home));
+            // Without the optimizing compiler, which production uses, TLS between the nodes is far slower.
+            for (RunningCarrel node : machines.nodes()) {
+                node.program = ProgramJar.withScript(ProgramJar.java());
+                node.program.remove("-XX:TieredStopAtLevel=1");
+            }
             machines.startFirstNodeLast();
             machines.awaitReplicas(1, FIRST_COPY_TIMEOUT);
             RunningCarrel gateway = machines.node(2);
@@ -138,7 +145,22 @@ class LargeHomeMoveTest {
     /// change with that file.
     private static void checkEarlierVersion(RunningCarrel gateway, Path home, String homeNode) throws Exception {
         Files.writeString(home.resolve(NOTES), "overwritten in place");
-        // A version's ID ends with the name of the node that stores the version.
+        assertThat(versions(gateway)).as("the versions in My files").containsValue(DRAFT);
+        // The new home node separates its snapshots from the home in the background. A version's ID ends with the
+        // name of the node that stores the version.
+        Instant written = Instant.now();
+        Await.until(
+                "no version on the new home node has the new text",
+                UNSHARING_TIMEOUT,
+                () -> versions(gateway).entrySet().stream()
+                        .allMatch(it -> !it.getKey().endsWith("-" + homeNode)
+                                || it.getValue().equals(DRAFT)));
+        System.out.println("the snapshots were right after "
+                + Duration.between(written, Instant.now()).toSeconds() + " s");
+        assertThat(versions(gateway)).as("the versions in My files").containsValue(DRAFT);
+    }
+
+    private static Map<String, String> versions(RunningCarrel gateway) throws Exception {
         Map<String, String> versions = new TreeMap<>();
         Await.until("all nodes list their versions", () -> {
             JsonNode list = gateway.get(USER, "/api/v1/files/versions?path=" + NOTES);
@@ -149,9 +171,7 @@ class LargeHomeMoveTest {
             }
             return list.path("silent").isEmpty();
         });
-        assertThat(versions).as("the versions in My files").containsValue(DRAFT);
-        versions.keySet().removeIf(id -> !id.endsWith("-" + homeNode));
-        assertThat(versions.values()).as("the versions on the new home node").allMatch(DRAFT::equals);
+        return versions;
     }
 
     private static void checkFiles(Path home) throws IOException {
