@@ -115,13 +115,15 @@ class EvacuationTest {
 
     @Test
     void a_home_that_left_no_replica_behind_keeps_its_node_until_it_has_one() throws Exception {
+        lab.replicate(n1);
+        Machine holder = lab.replicaNode();
         LocalDrainService service = serviceOf(n1);
         service.evacuate();
-        assertThat(lab.node(2).move(true).state()).isEqualTo(HomeService.Move.State.DONE);
+        assertThat(holder.move(true).state()).isEqualTo(HomeService.Move.State.DONE);
         lab.syncNodes();
         assertThat(n1.replica()).isEmpty();
         assertThat(service.status()).returns(1, DrainInfo::replicas).returns(false, DrainInfo::removable);
-        lab.node(2).round();
+        holder.round();
         assertThat(service.status().removable()).isTrue();
     }
 
