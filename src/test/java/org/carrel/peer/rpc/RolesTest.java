@@ -151,6 +151,7 @@ class RolesTest {
                         // A node that is being evacuated sends its homes away, and follows these moves.
                         HomeCalls.BRING,
                         HomeCalls.LATEST,
+                        HomeCalls.ON_DISK,
                         HomeCalls.OPEN,
                         HomeCalls.PROGRESS,
                         HomeCalls.COMMIT,

@@ -3,6 +3,7 @@ package org.carrel.web.rest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
@@ -39,6 +40,11 @@ final class StubHomeService implements HomeService {
 
     @Override
     public Answer<Move> fetch(Owner user, MoveReason reason, Optional<Duration> timeLimit) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Map<Owner, Lineage> homesOnDisk() {
         throw new UnsupportedOperationException();
     }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import org.carrel.cluster.view.NodeFacts;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
@@ -48,6 +49,10 @@ final class Arrival {
     /// @return the home's new location
     Entry run() throws IOException, InterruptedException {
         if (from.isEmpty()) return homes.replaceDirectory(user, parts.copies, this::createEmpty);
+        // The move may have waited for its turn.
+        if (reason != MoveReason.MANUAL
+                && parts.views.current().nodes().stream().anyMatch(NodeFacts::draining))
+            throw new IOException(homes.me() + " is being drained");
         // The directory would be set aside while a session still writes to it.
         if (homes.inUse(parts.views.current()).contains(user))
             throw new IOException("a session on " + homes.me() + " still uses a former home directory of " + user);

@@ -49,6 +49,15 @@ public final class HomeCalls {
             HomeMessages.Overview.class,
             (server, _, _) -> HomeMessages.Overview.of(homes(server).overview()));
 
+    /// A node that is being emptied asks before it gives up the only replicas.
+    public static final NodeCall<Nothing, HomeMessages.OnDisk> ON_DISK = new NodeCall<>(
+            "/v1/home/on-disk",
+            AGENTS,
+            AGENTS,
+            Nothing.class,
+            HomeMessages.OnDisk.class,
+            (server, _, _) -> HomeMessages.OnDisk.of(homes(server).homesOnDisk()));
+
     /// A user's new home node sends this call to the previous home node to start the transfer.
     public static final NodeCall<HomeMessages.Open, HomeMessages.Opened> OPEN = new NodeCall<>(
             "/v1/home/open",
@@ -96,7 +105,7 @@ public final class HomeCalls {
     private HomeCalls() {}
 
     public static void addTo(NodeProtocol protocol) {
-        protocol.add(LOCATIONS, FETCH, LATEST, BRING, OPEN, PROGRESS, PIECE, COMMIT, CANCEL, ARRIVED);
+        protocol.add(LOCATIONS, FETCH, LATEST, ON_DISK, BRING, OPEN, PROGRESS, PIECE, COMMIT, CANCEL, ARRIVED);
         RemoteMovePlanner.addTo(protocol);
         protocol.add(OVERVIEW);
         protocol.addClient(HomeService.class, "local home directories", RemoteHomes::new);

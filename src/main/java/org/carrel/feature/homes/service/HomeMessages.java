@@ -82,6 +82,21 @@ public final class HomeMessages {
 
     public record OfUser(String user) {}
 
+    /// @param homes the lineage of each home, by the owner's name
+    public record OnDisk(Map<String, String> homes) {
+        static OnDisk of(Map<Owner, Lineage> lineages) {
+            Map<String, String> homes = new HashMap<>();
+            lineages.forEach((user, lineage) -> homes.put(user.value(), lineage.text()));
+            return new OnDisk(homes);
+        }
+
+        Map<Owner, Lineage> lineages() {
+            Map<Owner, Lineage> lineages = new HashMap<>();
+            homes.forEach((user, text) -> lineages.put(Owner.parse(user), Lineage.parse(text)));
+            return lineages;
+        }
+    }
+
     /// Requests a move that is not manual.
     public record Bring(
             String user, String reason, @Nullable Long maxMillis) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.cluster.store.BucketDigests;
@@ -59,6 +60,9 @@ public interface HomeService {
     default Overview overview() throws IOException, InterruptedException {
         return new Overview(List.of(), Optional.empty());
     }
+
+    /// Reads this node's disk, and returns the lineage of each home that has files. Carrel 0.17.0 lacks this call.
+    Map<Owner, Lineage> homesOnDisk() throws IOException, InterruptedException;
 
     /// @param moves the running and failed moves to this node
     /// @param replicas how many replicas of other nodes' homes this node stores, or empty if it accepts none

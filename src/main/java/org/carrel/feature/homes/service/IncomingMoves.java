@@ -72,6 +72,9 @@ final class IncomingMoves implements AutoCloseable {
         synchronized (moves) {
             if (manual.size() >= MAX_CONCURRENT_MOVES) return tooMany();
             Optional<Move> present = running(user);
+            // An automatic move would neither keep the old directory nor stay for a week.
+            if (present.isPresent() && !manual.contains(user))
+                return new Answer.Refused<>("the home directory of " + user + " is already moving to " + homes.me());
             if (present.isPresent()) return new Answer.Done<>(present.get());
             Move move = rememberStart(user, from);
             manual.add(user);

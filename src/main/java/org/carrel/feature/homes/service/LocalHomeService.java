@@ -3,12 +3,16 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.model.MoveReason;
@@ -71,6 +75,15 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     @Override
     public Optional<Move> latest(Owner user) {
         return incoming.latest(user);
+    }
+
+    @Override
+    public Map<Owner, Lineage> homesOnDisk() throws IOException {
+        Map<Owner, Lineage> found = new HashMap<>();
+        for (StoredCopy copy : parts.copies.all())
+            if (copy.kind() == StoredCopy.Kind.HOME && copy.content() == StoredCopy.Content.FILES)
+                copy.label().lineage().ifPresent(it -> found.put(copy.user(), it));
+        return found;
     }
 
     @Override

@@ -10,17 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.DrainItem;
-import org.carrel.base.Alert;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.ReplicaService.Inventory;
 import org.carrel.feature.homes.service.ReplicaService.Replica;
 import org.carrel.launch.storage.StoredCopies;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the replicas and set-aside files that would be missed if this machine were removed. The home nodes
 /// replace the replicas (`ReplicaSurvey.needsNewHolder`), and `HeldCopies` returns the files.
@@ -64,6 +65,8 @@ public record RemainingCopies(
         local.get().stored().replicas().forEach(it -> here.put(it.user(), it));
         Set<Owner> owners = new HashSet<>(departed);
         owners.addAll(here.keySet());
+        Map<Owner, Lineage> lastNodesHomes =
+                staying.size() == 1 ? homesOn(staying.iterator().next()) : Map.of();
         int underWay = 0;
         for (Owner user : owners) {
             if (homes.registry().isHere(user)) continue;
@@ -74,7 +77,7 @@ public record RemainingCopies(
             if (mayBeLost || home.isEmpty()) orphaned.add(user);
             else if (staying.equals(Set.of(home.get()))) {
                 // No node could take the replica, as the note below says.
-                if (mayLackFiles(responses.getOrDefault(home.get(), Inventory.EMPTY))) endangered.add(user);
+                if (!isIntact(Optional.ofNullable(here.get(user)), lastNodesHomes.get(user))) endangered.add(user);
             } else if (withRoom.stream().allMatch(home.get()::equals)) unplaced.add(user);
             else if (older.contains(home.get())) slow.add(user);
             else underWay++;
@@ -88,8 +91,8 @@ public record RemainingCopies(
                 DrainItem.of(
                         "replicas",
                         endangered,
-                        "the only other node reports an error about its home directories",
-                        "Fix the error that the Administration page shows."),
+                        "the only other node could not confirm that it has the current home directory",
+                        "Check the disk and the version of that node, and fix the errors that the Administration page shows."),
                 DrainItem.of(
                         "replicas",
                         unplaced,
@@ -109,11 +112,21 @@ public record RemainingCopies(
         return new EvacuationProgress(count, underWay > 0, left, notes);
     }
 
-    /// An error about sending replicas says nothing about the homes, and this node's full disk may be its cause.
-    private static boolean mayLackFiles(Inventory homeNode) {
-        return homeNode.problems().stream()
-                .anyMatch(
-                        it -> it.severity() == Alert.Severity.ERROR && !it.key().contains("replica"));
+    /// The node's disk may be new or unmounted, so its records and alerts prove nothing.
+    private Map<Owner, Lineage> homesOn(NodeName node) throws InterruptedException {
+        try {
+            return nodes.at(node).api(HomeService.class).homesOnDisk();
+        } catch (IOException unknown) {
+            return Map.of();
+        }
+    }
+
+    /// @param own this node's replica, if any
+    /// @param home null if the home is missing or empty
+    private static boolean isIntact(Optional<Replica> own, @Nullable Lineage home) {
+        if (own.filter(Replica::isEmpty).isPresent()) return true;
+        return home != null
+                && own.flatMap(it -> it.label().lineage()).map(home::includes).orElse(true);
     }
 
     /// A copy on the home's own disk is no protection.

@@ -2,8 +2,10 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.cluster.store.BucketDigests;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
@@ -56,6 +58,11 @@ public record RemoteHomes(RemoteNode node) implements HomeService {
     public Optional<Move> latest(Owner user) throws IOException, InterruptedException {
         return node.callAndDecode(
                 HomeCalls.LATEST, new HomeMessages.OfUser(user.value()), TIMEOUT, HomeMessages.MaybeMove::present);
+    }
+
+    @Override
+    public Map<Owner, Lineage> homesOnDisk() throws IOException, InterruptedException {
+        return node.callAndDecode(HomeCalls.ON_DISK, new Nothing(), PIECE_TIMEOUT, HomeMessages.OnDisk::lineages);
     }
 
     @Override

@@ -42,7 +42,10 @@ public record HomeMoveReport(
 
     /// Asks no other node, because every user may keep the Cluster page open.
     HomeMoveList forUser(Owner user) {
+        // A former user of the same name had an earlier location.
+        Optional<Long> version = locations.get().entry(user).map(HomeLocations.Entry::version);
         List<HomeMoveInfo> own = Optional.ofNullable(history.get().get(user.value())).stream()
+                .filter(move -> version.equals(Optional.of(move.version())))
                 .map(move -> toInfo(user.value(), move))
                 .toList();
         return new HomeMoveList(true, counts(Map.of()), own, null, null);

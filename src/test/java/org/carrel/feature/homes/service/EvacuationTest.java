@@ -5,6 +5,7 @@ import static org.carrel.feature.homes.service.HomeClusterFixture.ADA;
 import static org.carrel.support.Needs.Thing.RSYNC;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -156,6 +157,17 @@ class EvacuationTest {
         LocalDrainService service = serviceOf(holder);
         assertThat(service.evacuate().removable()).isFalse();
         n1.round();
+        assertThat(service.status().removable()).isTrue();
+    }
+
+    @Test
+    void the_only_replica_keeps_its_node_while_the_other_node_lacks_the_home() throws Exception {
+        lab.replicate(n1);
+        LocalDrainService service = serviceOf(lab.replicaNode());
+        see(up(n1));
+        Path away = Files.move(n1.home(), n1.disk.resolve("unmounted"));
+        assertThat(service.evacuate().removable()).isFalse();
+        Files.move(away, n1.home());
         assertThat(service.status().removable()).isTrue();
     }
 

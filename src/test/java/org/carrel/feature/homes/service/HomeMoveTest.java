@@ -20,6 +20,7 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeName;
@@ -339,6 +340,11 @@ class HomeMoveTest {
         @Override
         public Answer<Opened> open(Order order) throws IOException, InterruptedException {
             return delegate.open(order);
+        }
+
+        @Override
+        public Map<Owner, Lineage> homesOnDisk() throws IOException, InterruptedException {
+            return delegate.homesOnDisk();
         }
 
         @Override

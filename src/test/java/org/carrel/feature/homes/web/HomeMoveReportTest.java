@@ -58,6 +58,13 @@ class HomeMoveReportTest {
         };
     }
 
+    @Test
+    void a_user_does_not_see_the_move_of_a_former_user_with_the_same_name() {
+        complete("ada", NOW);
+        homes.put(new UserId("ada"), new HomeLocations.Entry(OTHER, 3));
+        assertThat(report().forUser(new UserId("ada")).moves()).isEmpty();
+    }
+
     private void complete(String user, Instant at) {
         homes.put(new UserId(user), new HomeLocations.Entry(OTHER, 2));
         history.put(user, new Completed("n1", "n7", "full", 2, 17, at, null));
