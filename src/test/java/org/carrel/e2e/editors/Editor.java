@@ -14,8 +14,12 @@ public enum Editor {
     JUPYTERLAB("jupyter", Language.PYTHON, "#jp-main-dock-panel .lm-TabBar-tab") {
         @Override
         void prepare(Page page) {
-            // JupyterLab asks for the kernel of a restored notebook that was never saved.
-            page.addLocatorHandler(page.locator(".jp-Dialog:has-text('Select Kernel') .jp-mod-accept"), Locator::click);
+            // JupyterLab asks for the kernel of a restored notebook that was never saved. The next
+            // notebook's dialog follows at once, so Playwright must not wait for the dialog to disappear.
+            page.addLocatorHandler(
+                    page.locator(".jp-Dialog:has-text('Select Kernel') .jp-mod-accept"),
+                    Locator::click,
+                    new Page.AddLocatorHandlerOptions().setNoWaitAfter(true));
         }
 
         @Override
