@@ -58,6 +58,16 @@ public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, 
             return missing.isEmpty() && !fingerprint.isEmpty() && fingerprint.equals(homeFingerprint);
         }
 
+        /// Describes a copy that a move has made. The sender's change times say nothing about its files, so the
+        /// next transfer compares all contents.
+        public static Transfer ofMove(NodeName from, Instant at) {
+            return new Transfer(from, at, at, "").withChangesUntil(Instant.EPOCH);
+        }
+
+        public boolean isOfMove() {
+            return equals(ofMove(from, at));
+        }
+
         public Transfer withMissing(String files) {
             return new Transfer(from, at, verified, files, fingerprint, changesUntil);
         }

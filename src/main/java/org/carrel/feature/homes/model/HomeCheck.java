@@ -67,6 +67,23 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
         return wouldEraseFiles ? new Verdict.DoNotReplicate() : new Verdict.Good();
     }
 
+    /// Returns the lineage of this node's replica, if a move has written it and was interrupted just before the
+    /// replica became the home. The source's former home is then equally new, and no disk has failed.
+    public Optional<Lineage> unfinishedMove() {
+        if (isInUse || home.label().lineage().isPresent()) return Optional.empty();
+        return replicas.stream()
+                .filter(own -> own.holder().equals(node) && !own.source().equals(node))
+                .filter(own -> own.label()
+                        .transfer()
+                        .filter(HomeLabel.Transfer::isOfMove)
+                        .isPresent())
+                .flatMap(own -> own.label().lineage().stream())
+                .filter(own -> replicas.stream()
+                        .flatMap(it -> it.label().lineage().stream())
+                        .allMatch(own::includes))
+                .findFirst();
+    }
+
     private boolean isBetter(Replica replica) {
         // An unlabeled replica is stored by an earlier version of Carrel, which reports neither the replica's age nor
         // its content.

@@ -15,6 +15,7 @@ import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
@@ -92,10 +93,11 @@ final class HomeRecovery {
     boolean check(StoredCopy home, Entry location, boolean isInUse, Instant now) throws InterruptedException {
         Owner user = home.user();
         boolean isExpected = homes.gate().isNotCreatedYet(home);
-        Verdict verdict = new HomeCheck(homes.me(), home, replicas(user), isInUse, survey.allResponded()).verdict();
+        HomeCheck check = new HomeCheck(homes.me(), home, replicas(user), isInUse, survey.allResponded());
+        Verdict verdict = check.verdict();
         Optional<Problem> problem = switch (verdict) {
             case Verdict.Good(), Verdict.DoNotReplicate() -> Optional.empty();
-            case Verdict.Recover(var holder) -> recover(user, location, holder, now);
+            case Verdict.Recover(var holder) -> recover(user, location, holder, check.unfinishedMove(), now);
             case Verdict.Wait() -> isExpected ? Optional.empty() : Optional.of(waiting());
             case Verdict.Lost() -> isExpected ? Optional.empty() : Optional.of(lost());
         };
@@ -125,13 +127,19 @@ final class HomeRecovery {
         return "the home directory of " + user + " is being recovered from its replica; try again in a minute";
     }
 
-    private Optional<Problem> recover(Owner user, Entry location, NodeName holder, Instant now)
+    private Optional<Problem> recover(
+            Owner user, Entry location, NodeName holder, Optional<Lineage> unfinishedMove, Instant now)
             throws InterruptedException {
         if (!homes.close(user, Message.plain(beingRecovered(user)))) return Optional.empty();
         try {
             if (homes.inUse(views.current()).contains(user)) return Optional.empty();
             // A move may have ended since the disk was read.
             if (!homes.registry().entry(user).equals(Optional.of(location))) return Optional.empty();
+            if (unfinishedMove.isPresent()) {
+                localReplicas.takeOver(user, unfinishedMove.get(), () -> {});
+                log.info("finished an interrupted move of a home directory user={}", user);
+                return Optional.empty();
+            }
             Answer<Replica> answer = holder.equals(homes.me())
                     ? localReplicas.promote(user)
                     : nodes.at(holder).api(ReplicaService.class).recover(user, me);

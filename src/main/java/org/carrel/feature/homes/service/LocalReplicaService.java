@@ -297,11 +297,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         stored.refresh(offer.user());
     }
 
-    /// The sender's change times say nothing about these files, so its next transfer compares all contents.
     private HomeLabel verifiedLabel(Owner user, HomeLabel home, NodeName sender) throws IOException {
-        Instant now = time.instant();
-        return home.with(registry.owners().requireOwner(user, home))
-                .with(new Transfer(sender, now, now, "").withChangesUntil(Instant.EPOCH));
+        return home.with(registry.owners().requireOwner(user, home)).with(Transfer.ofMove(sender, time.instant()));
     }
 
     private void receiveReplica(Offer offer, NodeName sender, InputStream in, OutputStream out)

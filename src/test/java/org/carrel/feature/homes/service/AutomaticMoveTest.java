@@ -331,6 +331,8 @@ class AutomaticMoveTest {
         n1.homeService.cancel(moveId);
         assertThat(writers()).isSubsetOf(List.of(holder));
         reconnectAndAssertOneWriterWith("thesis=dear");
+        assertThat(writers()).as("the move is finished instead of being undone").containsExactly(holder);
+        assertThat(holder.problems()).isEmpty();
     }
 
     /// Creates the directory that an app without files leaves on a node.
