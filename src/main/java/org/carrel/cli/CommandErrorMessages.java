@@ -23,6 +23,10 @@ import org.carrel.api.ApiProtocol;
 /// Converts the exception that ended a command into a message that says what failed and what to do.
 public final class CommandErrorMessages {
     private static final String MOVING_HOME = "urn:carrel:moving-home";
+
+    /// The server sends this text even to a request that does not wait, and has therefore been canceled.
+    private static final String PROMISED_START = "; your session will start on that server as soon as possible";
+
     private static final Pattern SCOPE = Pattern.compile("this needs the scope \"([a-z]+)\"");
     private static final Pattern RESOURCE = Pattern.compile(ApiProtocol.ROOT + "/([a-z-]+)(/[a-z0-9_.@-]+)?");
     private static final Map<String, String> COMMANDS = commands();
@@ -42,6 +46,11 @@ public final class CommandErrorMessages {
             when response.status() / 100 == 3 ->
                 context.server() + ": " + serverMessage(response)
                         + ". Specify the new address with --url or CARREL_URL.";
+            case ApiException response
+            when serverMessage(response).endsWith(PROMISED_START) ->
+                serverMessage(response).replace(PROMISED_START, "")
+                        + ". No session was started. To wait for that server, use `carrel start` or `carrel run` with"
+                        + " --queue.";
             case ApiException response -> serverMessage(response) + permissionHint(response, context);
             case ConnectException none -> unreachableMessage(context);
             case NoRouteToHostException none -> unreachableMessage(context);

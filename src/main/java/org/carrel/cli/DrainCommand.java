@@ -67,7 +67,8 @@ abstract class DrainCommand extends ApiCommand {
             try {
                 DrainInfo drain = client.get(path, DrainInfo.class);
                 if (drain.evacuating()) {
-                    println(name + " is being evacuated. To see the progress, add --evacuate.");
+                    println(name + " is being evacuated. If you shut it down before that has finished, the users whose"
+                            + " homes remain cannot work while it is off. To wait for the end, add --evacuate.");
                     return;
                 }
                 drain.notes().forEach(note -> println(Formatting.clean(note)));
@@ -79,14 +80,18 @@ abstract class DrainCommand extends ApiCommand {
                 if (failed instanceof ApiException refusal && (refusal.status() == 404 || refusal.status() == 405))
                     return;
                 printlnError(Formatting.clean("Could not list the users who have to wait: " + failed.getMessage()));
+                printlnError("Users whose homes are on " + name + " cannot work while it is off. To prevent this, add"
+                        + " --evacuate.");
             }
         }
 
         private DrainInfo follow(ApiClient client, DrainInfo first)
                 throws IOException, CommandException, InterruptedException {
-            if (!server.json)
+            if (!server.json) {
                 printlnError("Evacuating " + name + ". The work continues if you end this command. To cancel it, run:"
                         + " carrel undrain " + name);
+                printlnError("A home that has moved needs a new replica, so the number of replicas left can rise.");
+            }
             DrainInfo drain = first;
             String lastProgress = "";
             Instant lastChange = now();
@@ -98,9 +103,23 @@ abstract class DrainCommand extends ApiCommand {
                     lastChange = now();
                 }
                 Thread.sleep(POLL_INTERVAL);
-                drain = client.get(path("drain"), DrainInfo.class);
+                drain = poll(client);
             }
             return drain;
+        }
+
+        private DrainInfo poll(ApiClient client) throws IOException, CommandException {
+            try {
+                return client.get(path("drain"), DrainInfo.class);
+            } catch (IOException failed) {
+                ExitCode exit = ExitCode.of(failed);
+                if (exit == ExitCode.NOT_SIGNED_IN) throw failed;
+                throw new CommandException(
+                        exit,
+                        "Could not follow the evacuation. If " + name + " has stopped, the evacuation continues when it"
+                                + " starts again. Repeat this command to check it.\n"
+                                + Formatting.clean("Cause: " + failed.getMessage()));
+            }
         }
 
         private int report(DrainInfo drain) throws CommandException {
@@ -110,7 +129,8 @@ abstract class DrainCommand extends ApiCommand {
             if (server.json) printJson(drain);
             else {
                 if (drain.removable())
-                    println(name + " can be removed. Stop Carrel on it, and then run: carrel forget " + name);
+                    println(name + " can be removed. Stop Carrel on it. If `carrel nodes` still lists it afterward,"
+                            + " run: carrel forget " + name);
                 else
                     println(name + " cannot be removed yet. Homes left: " + drain.homes() + ". Replicas left: "
                             + drain.replicas() + ". The evacuation continues; repeat this command to check it.");

@@ -782,6 +782,33 @@ class CommandsTest {
     }
 
     @Test
+    void an_evacuation_explains_its_count_of_replicas_and_when_to_forget_the_node() throws Exception {
+        environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
+        assertThat(run("drain", "n1", "--evacuate")).isZero();
+        assertThat(errors()).contains("the number of replicas left can rise");
+        assertThat(output()).contains("If `carrel nodes` still lists it afterward, run: carrel forget n1");
+    }
+
+    @Test
+    void an_evacuation_that_loses_its_node_says_that_the_work_continues() throws Exception {
+        environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
+        server.fixture.drains.dies = true;
+        assertThat(run("drain", "n1", "--evacuate")).isEqualTo(5);
+        assertThat(errors()).contains("the evacuation continues when it starts again", "connection refused");
+    }
+
+    @Test
+    void a_start_that_does_not_wait_for_its_home_node_suggests_the_queue() throws Exception {
+        var stage = new org.carrel.domain.placement.PlacementStage.HomeUnavailable(
+                new NodeName("n7"), Message.plain("is being drained"));
+        server.fixture.agent.startDelay = stage.message();
+        assertThat(run("start", "faithful")).isEqualTo(5);
+        assertThat(errors())
+                .contains("files are on n7", "No session was started.", "--queue")
+                .doesNotContain("as soon as possible");
+    }
+
+    @Test
     void launch_shows_its_progress_and_result() throws Exception {
         environment.put("CARREL_TOKEN", tokenOf("admin", Scope.ADMIN));
         assertThat(run("launch", "2", "site")).isZero();

@@ -275,9 +275,14 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     /// The reason for rejecting requests for a specific node, or null to accept them.
     public volatile @Nullable String impossible;
 
+    /// The reason for which no session can start at the moment, or null if sessions can start.
+    public volatile @Nullable Message startDelay;
+
     @Override
     public StartResult start(SessionRequest start) {
         requests.add(start);
+        Message delay = startDelay;
+        if (delay != null) return new StartResult.Full(delay, Duration.ofSeconds(30));
         String problem = impossible;
         if (problem != null && start.on().isPresent()) return new StartResult.Impossible(Message.plain(problem));
         if (rules != GroupRules.NONE) {

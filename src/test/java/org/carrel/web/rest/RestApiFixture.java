@@ -331,7 +331,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                         (app, replicaCount) -> launched(replicaCount), agent, agent, audited::add, eventStreams)
                 .routes());
         routes.addAll(new ConnectionResources(this::at, agent, audited::add).routes());
-        routes.addAll(new DrainResources(agent, this::at, _ -> drains.status(), audited::add).routes());
+        routes.addAll(new DrainResources(agent, this::at, _ -> drains.outlook(), audited::add).routes());
         routes.addAll(new NodeResources(
                         agent,
                         nodes,

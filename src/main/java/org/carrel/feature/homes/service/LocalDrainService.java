@@ -37,6 +37,9 @@ public final class LocalDrainService implements DrainService, AutoCloseable {
     /// A drain suspends RStudio and stops warm sessions, so a session is not an obstacle at first.
     private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
 
+    /// A node that has just started may not have rejoined the cluster, and then takes the other nodes for lost.
+    private static final Duration REJOIN_TIME = Duration.ofMinutes(1);
+
     private final Parts parts;
     private final Optional<Storage> storage;
     private final Loop rounds = Loop.of("evacuation", IDLE_INTERVAL, this::runRound);
@@ -46,6 +49,7 @@ public final class LocalDrainService implements DrainService, AutoCloseable {
 
     private volatile boolean isEvacuating;
     private volatile Instant orderedAt = Instant.EPOCH;
+    private volatile Instant rejoinDeadline = Instant.MIN;
 
     /// @param file exists while the node is being evacuated
     /// @param folders supplies the writable group folders on this node
@@ -67,6 +71,7 @@ public final class LocalDrainService implements DrainService, AutoCloseable {
 
     /// Continues an evacuation that a restart has interrupted.
     public void start() {
+        rejoinDeadline = parts.time().instant().plus(REJOIN_TIME);
         if (Files.exists(parts.file())) set(true);
         rounds.start();
     }
@@ -151,6 +156,7 @@ public final class LocalDrainService implements DrainService, AutoCloseable {
             notes.addAll(part.notes());
         }
         isBusy |= homes.isBusy() || replicas.isBusy() || setAside.isBusy() || isSettling && setAside.count() > 0;
+        isBusy |= !left.isEmpty() && parts.time().instant().isBefore(rejoinDeadline);
         boolean isRemovable = left.isEmpty() && homes.count() == 0 && replicas.count() == 0;
         return new DrainInfo(
                 parts.me().value(), true, isBusy, isRemovable, homes.count(), replicas.count(), List.of(), left, notes);

@@ -35,6 +35,11 @@ public record WaitingUsers(
                 : "To move a home, run `carrel home move USER NODE`.";
         List<DrainItem> waiting = new ArrayList<>();
         List<String> notes = new ArrayList<>();
+        // This note comes first, because the command has just said that the node can be shut down.
+        if (storesHomes(node))
+            notes.add("Warning: " + node + " still stores homes. Their users cannot work while " + node
+                    + " is off. To prevent this, " + (node.equals(homes.me()) ? "" : "upgrade the node and ")
+                    + "run `carrel drain " + node + " --evacuate` before you shut it down.");
         if (node.equals(homes.me()) && !hasDestination)
             waiting.add(DrainItem.of(
                     "users",
@@ -43,8 +48,8 @@ public record WaitingUsers(
                     "Undrain " + node + ", or start, upgrade or undrain another node."));
         else if (obstacle.isPresent()) waiting.add(DrainItem.of("users", others, obstacle.get(), move));
         else if (!others.isEmpty())
-            notes.add("Users continue on other nodes. Each home moves when its user next starts an app, if " + node
-                    + " is running then. To move all homes now, add --evacuate.");
+            notes.add("While " + node + " is running, users continue on other nodes. Each home moves when its user next"
+                    + " starts an app.");
         waiting.add(DrainItem.of("users", systemUsers, "the home of a system account does not move by itself", move));
         waiting.add(DrainItem.of(
                 "users",
@@ -53,5 +58,11 @@ public record WaitingUsers(
                 "Set `folders.NAME.node` to another node."));
         waiting.removeIf(item -> item.count() == 0);
         return DrainInfo.ofDrain(node.value(), waiting, notes);
+    }
+
+    private boolean storesHomes(NodeName node) {
+        return homes.registry().all().entries().entrySet().stream()
+                .anyMatch(home -> home.getKey().hasPersistentHome()
+                        && home.getValue().node().equals(node));
     }
 }

@@ -19,7 +19,8 @@ public record HomeMoveList(
         @Nullable String automaticMovesOff,
         @Nullable Message automaticMovesOffMessage) {
 
-    /// @param replicas only for administrators, and only if the node responds and accepts replicas
+    /// @param replicas only for administrators, and only if the node responds and accepts replicas. The count
+    ///     includes earlier replicas that the node still stores, so a home may be counted on several nodes
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record NodeHomeCount(
             String node, int homes, @Nullable Integer replicas) {}

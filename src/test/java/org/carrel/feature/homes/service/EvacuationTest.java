@@ -242,6 +242,24 @@ class EvacuationTest {
     }
 
     @Test
+    void a_node_that_has_just_started_waits_for_the_other_nodes_before_it_gives_up() throws Exception {
+        try (LocalDrainService service = serviceOf(n1)) {
+            see(TestMembers.draining(2, 1), TestMembers.withVersion(3, "0.17.0"));
+            service.start();
+            assertThat(service.evacuate().busy()).isTrue();
+            lab.clock.advance(Duration.ofMinutes(1));
+            assertThat(service.status()).returns(false, DrainInfo::busy).returns(false, DrainInfo::removable);
+        }
+    }
+
+    @Test
+    void a_plain_drain_warns_against_a_shutdown_only_if_the_node_has_homes() throws Exception {
+        LocalDrainService service = serviceOf(n1);
+        assertThat(service.status().notes().getFirst()).contains("cannot work while n1 is off", "n1 --evacuate");
+        assertThat(service.outlookOf(new NodeName("n2")).notes()).isEmpty();
+    }
+
+    @Test
     void a_plain_drain_names_the_waiting_users_only_if_their_homes_stay() throws Exception {
         LocalDrainService service = serviceOf(n1);
         assertThat(service.status().waiting()).isEmpty();
