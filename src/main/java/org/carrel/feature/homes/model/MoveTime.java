@@ -11,6 +11,9 @@ public final class MoveTime {
     private static final long SENT_BYTES_PER_SECOND = 40L << 20;
     private static final long SENT_ENTRIES_PER_SECOND = 3000;
 
+    /// The part of the progress that time alone can fill, because the replica may lack large files.
+    private static final double MAX_TIME_SHARE = 0.4;
+
     private MoveTime() {}
 
     /// @param hasReplica whether the destination has a replica, so that most files are compared instead of sent
@@ -23,12 +26,13 @@ public final class MoveTime {
     }
 
     /// Returns the progress of a move, from 0 to 99. The bytes say little if only the difference is sent, so the
-    /// time counts too. It gives 75 at the estimated end, and rises ever more slowly.
+    /// time fills the first part, ever more slowly. The bytes fill the rest, so the result never decreases.
     public static int percent(HomeContents home, boolean hasReplica, long sentBytes, Duration elapsed) {
         double bySize = (double) sentBytes / Math.max(1, home.bytes());
         double byTime = 1
                 - Math.pow(
                         0.25, (double) elapsed.toMillis() / of(home, hasReplica).toMillis());
-        return Math.clamp(Math.round(100 * (hasReplica ? Math.max(bySize, byTime) : bySize)), 0, 99);
+        double timeShare = hasReplica ? MAX_TIME_SHARE * byTime : 0;
+        return Math.clamp(Math.round(100 * (timeShare + (1 - timeShare) * bySize)), 0, 99);
     }
 }
