@@ -22,6 +22,8 @@ record QueuedStart(String id, String node, Set<String> waits, Duration took) {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     /// A client that is in line gets its response at once.
     private static final Duration PAUSE_IN_LINE = Duration.ofMillis(500);
+    /// A client whose home moves also gets its response at once.
+    private static final Duration PAUSE_WHILE_MOVING = Duration.ofMillis(200);
 
     static QueuedStart request(RunningCarrel gateway, String user, String app) throws Exception {
         Map<String, Object> request = new HashMap<>(Map.of("app", app, "queue", true));
@@ -38,6 +40,7 @@ record QueuedStart(String id, String node, Set<String> waits, Duration took) {
             request.put("ticket", json.get("ticket").asText());
             waits.add(json.path("type").asText());
             if (json.path("type").asText().equals(IN_LINE)) Thread.sleep(PAUSE_IN_LINE);
+            else if (json.path("type").asText().equals("urn:carrel:moving-home")) Thread.sleep(PAUSE_WHILE_MOVING);
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.carrel.cluster.JoinWait;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeAnswer;
@@ -135,10 +136,11 @@ final class Placement {
 
     /// Waits until there is a result to report, and returns the current stage.
     /// @param timeout the maximum time to wait
-    /// @param acceptQueued whether a queue position also counts as a result
-    synchronized PlacementStage awaitResult(Duration timeout, boolean acceptQueued) throws InterruptedException {
+    /// @param isResult selects the unfinished stages that also count as a result
+    synchronized PlacementStage awaitResult(Duration timeout, Predicate<PlacementStage> isResult)
+            throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (!(stage instanceof PlacementStage.Finished || acceptQueued && stage instanceof PlacementStage.Queued)) {
+        while (!(stage instanceof PlacementStage.Finished || isResult.test(stage))) {
             long left = deadline - System.nanoTime();
             if (left <= 0) break;
             TimeUnit.NANOSECONDS.timedWait(this, left);

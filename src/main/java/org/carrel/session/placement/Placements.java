@@ -240,7 +240,7 @@ public final class Placements implements Starts, AutoCloseable {
         placement.submit(new PlacementEvent.Renew());
         if (start.elsewhere()) placement.submit(new PlacementEvent.StartElsewhere());
         if (known != null) quotaClient.renew(start, app);
-        PlacementStage placementStage = placement.awaitResult(timeoutFor(start), true);
+        PlacementStage placementStage = placement.awaitResult(timeoutFor(start), it -> endsWait(it, start.waits()));
         if (!start.waits()) placementStage = awaitWhileBusy(placement, placementStage, arrivalNanos);
         if (placementStage instanceof PlacementStage.Finished(var placementOutcome))
             return toStartResult(placementOutcome);
@@ -251,7 +251,7 @@ public final class Placements implements Starts, AutoCloseable {
         // Canceling would stop a job halfway if only the response was lost, and would use up the job's ticket.
         placement.submit(request.isJob() ? new PlacementEvent.Leave() : new PlacementEvent.Cancel());
         // The placement may have succeeded before it was canceled.
-        if (placement.awaitResult(TIMEOUT, false) instanceof PlacementStage.Finished(var placementOutcome)
+        if (placement.awaitResult(TIMEOUT, _ -> false) instanceof PlacementStage.Finished(var placementOutcome)
                 && placementOutcome instanceof PlacementOutcome.Placed) return toStartResult(placementOutcome);
         if (placementStage instanceof PlacementStage.Queued)
             refusedStarts.onRefused(current, nodeTracker.current().candidates(current));
@@ -461,6 +461,11 @@ public final class Placements implements Starts, AutoCloseable {
         return !knownNodes.members().isEmpty() && knownNodes.members().stream().allMatch(KnownNode::draining);
     }
 
+    /// A client that queues shows the progress of a move, and pauses between its polls. Other clients wait here.
+    static boolean endsWait(PlacementStage stage, boolean queues) {
+        return stage instanceof PlacementStage.Queued || queues && stage instanceof PlacementStage.MovingHome;
+    }
+
     private Duration timeoutFor(SessionRequest start) {
         if (start.waits()) return STATUS_INTERVAL;
         return context.ready().isReady() ? TIMEOUT : JOINING_TIMEOUT;
@@ -486,7 +491,7 @@ public final class Placements implements Starts, AutoCloseable {
         // The request may already have waited for the node that enforces the limits.
         long deadline = Math.min(System.nanoTime(), arrivalNanos + JOINING_TIMEOUT.toNanos()) + BUSY_TIMEOUT.toNanos();
         while (isOnlyBusy(placementStage) && System.nanoTime() < deadline)
-            placementStage = placement.awaitResult(STATUS_INTERVAL, true);
+            placementStage = placement.awaitResult(STATUS_INTERVAL, it -> endsWait(it, false));
         return placementStage;
     }
 

@@ -123,6 +123,14 @@ class PlacementsMovesTest {
     }
 
     @Test
+    void only_a_start_that_queues_returns_as_soon_as_the_home_moves() {
+        PlacementStage moving = new PlacementStage.MovingHome(0);
+        assertThat(Placements.endsWait(moving, true)).isTrue();
+        assertThat(Placements.endsWait(moving, false)).isFalse();
+        assertThat(Placements.endsWait(new PlacementStage.Looking(), true)).isFalse();
+    }
+
+    @Test
     void a_queued_start_follows_a_move_that_becomes_possible_later() throws Exception {
         start(immediateRequest("ben", "t0"));
         Await.until("ada is queued", () -> waitingReason() instanceof PlacementStage.Queued);
