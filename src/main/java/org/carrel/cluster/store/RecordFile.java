@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,8 @@ final class RecordFile<V> {
     private int lines;
     /// The reason why some records could not be saved and exist only in memory.
     private volatile Optional<String> unsaved = Optional.empty();
+    /// Whether an interrupt has ended a write. The records must be saved again, but the disk has no fault.
+    private volatile boolean wasInterrupted;
 
     private record Line(String key, Object value) {}
 
@@ -91,6 +94,7 @@ final class RecordFile<V> {
         if (unsaved.isPresent())
             log.info("saved the records that could not be written to disk earlier file={}", location());
         unsaved = Optional.empty();
+        wasInterrupted = false;
     }
 
     boolean isEmpty() {
@@ -102,6 +106,12 @@ final class RecordFile<V> {
     }
 
     void markUnsaved(IOException cause) {
+        if (cause instanceof ClosedByInterruptException) {
+            if (isSaved())
+                log.warn("could not save records yet, because the write was interrupted file={}", location());
+            wasInterrupted = true;
+            return;
+        }
         if (unsaved.isEmpty())
             log.error(
                     "could not save records to disk; the unsaved changes will be lost if"
@@ -112,7 +122,7 @@ final class RecordFile<V> {
     }
 
     boolean isSaved() {
-        return unsaved.isEmpty();
+        return unsaved.isEmpty() && !wasInterrupted;
     }
 
     List<Alert> problems() {

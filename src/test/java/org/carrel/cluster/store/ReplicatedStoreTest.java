@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -79,6 +80,18 @@ class ReplicatedStoreTest {
         admit(rooms, "lab", "bob");
         reader.join();
         assertThat(hasWaited).containsExactly(true);
+    }
+
+    @Test
+    void an_interrupted_write_must_be_repeated_but_is_not_reported_as_a_full_disk() throws IOException {
+        RecordFile<Room> file = new RecordFile<>(new MemoryDisk(), ROOMS);
+        file.markUnsaved(new ClosedByInterruptException());
+        assertThat(file.isSaved()).isFalse();
+        assertThat(file.problems()).isEmpty();
+        file.markUnsaved(new IOException("No space left on device"));
+        assertThat(file.problems()).hasSize(1);
+        file.rewrite(Map.of("lab", EMPTY));
+        assertThat(file.isSaved()).isTrue();
     }
 
     @Test
