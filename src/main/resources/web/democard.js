@@ -144,6 +144,7 @@ function nodeStep(demo) {
     ),
     nodes.some((node) => node.state === "stopping" && node.adasHome) && h("p.hint", {}, t("demo.node.waiting")),
     nodes.some((node) => node.state === "stopped" && !node.unreachable) && h("p.hint", {}, t("demo.node.noticing")),
+    editor && nodes.some((node) => node.adasHome && !node.controllable) && h("p.hint", {}, t("demo.node.home-first")),
     isWorkLost && h("div.row", {}, h("a.button.primary", { href: workUrl(demo) }, t("demo.node.continue"))),
     problem(demo.nodeProblem),
   );
@@ -153,7 +154,7 @@ function nodeStep(demo) {
  * @param {DemoNode} node
  * @param {boolean} allUp
  */
-function nodeRow({ name, state, controllable, sessions, adasHome, ownSession }, allUp) {
+function nodeRow({ name, state, draining, controllable, sessions, adasHome, ownSession }, allUp) {
   const control =
     state === "stopped" || state === "starting"
       ? button(t("demo.node.start"), () => post(`/demo/nodes/${name}/start`), state === "starting", name)
@@ -166,7 +167,9 @@ function nodeRow({ name, state, controllable, sessions, adasHome, ownSession }, 
     h(
       "p.facts",
       {},
-      h(`span.chip.${CHIPS[state]}`, {}, t(`demo.state.${state}`)),
+      draining && state === "up"
+        ? h("span.chip.draining", {}, t("demo.node.draining"))
+        : h(`span.chip.${CHIPS[state]}`, {}, t(`demo.state.${state}`)),
       h("span", {}, n("demo.node.sessions", sessions)),
       mark && h("strong", {}, mark),
     ),

@@ -50,7 +50,9 @@ async function follow() {
   if (latest) {
     await (styles ??= Promise.all(["table.css", "homemoves.css"].map(loadStyles)));
     if (!section.isConnected) cards.parentElement?.after(section);
-    report = latest;
+    // A home without a source node was only created.
+    const moves = latest.moves.filter((/** @type {Resource} */ move) => move.from || move.state === "failed");
+    report = { ...latest, moves };
     table.set(report.moves);
     draw();
   }

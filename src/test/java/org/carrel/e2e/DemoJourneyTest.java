@@ -139,6 +139,7 @@ class DemoJourneyTest {
         home.locator("#demo-drain button:not([aria-disabled=true])").press("Enter");
         Locator reopen = home.getByText("Reopen the editor");
         reopen.waitFor();
+        assertThat(home.locator("#demo [data-node=" + drained + "] .chip")).hasText("Draining");
         PublishedPageTest.assertUsable(home, "demo-draining-en");
         reopen.press("Enter");
         assertThat(runR(home, "cat(readLines('answer.txt'))")).containsText("8888");

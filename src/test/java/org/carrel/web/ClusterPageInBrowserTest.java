@@ -224,6 +224,7 @@ class ClusterPageInBrowserTest {
                  "nodes": [{"node": "n1", "homes": 12, "replicas": 1}],
                  "moves": [{"user": "ada", "state": "copying", "percent": 40, MOVE},
                            {"user": "ben", "state": "done", "reason": "full", MOVE},
+                           {"user": "di", "state": "done", "to": "n1", "bytes": 0, "at": "2026-12-01T09:00:00Z"},
                            {"user": "cy", "state": "failed", "problem": "<b>x</b> is unreadable", MOVE}]}
                 """.replace("MOVE", "\"from\": \"n1\", \"to\": \"n2\", \"bytes\": 9, \"at\": \"2026-12-01T09:00:00Z\"");
         page.route("**/api/v1/home-moves", route -> route.fulfill(new Route.FulfillOptions().setBody(report)));
