@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.DrainItem;
+import org.carrel.base.Alert;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.View;
@@ -77,7 +78,9 @@ public record RemainingCopies(
             if (mayBeLost || home.isEmpty()) orphaned.add(user);
             else if (staying.equals(Set.of(home.get()))) {
                 // No node could take the replica, as the note below says.
-                if (!isIntact(Optional.ofNullable(here.get(user)), lastNodesHomes.get(user))) endangered.add(user);
+                if (reportsError(responses.getOrDefault(home.get(), Inventory.EMPTY))
+                        || !isIntact(Optional.ofNullable(here.get(user)), lastNodesHomes.get(user)))
+                    endangered.add(user);
             } else if (withRoom.stream().allMatch(home.get()::equals)) unplaced.add(user);
             else if (older.contains(home.get())) slow.add(user);
             else underWay++;
@@ -112,7 +115,15 @@ public record RemainingCopies(
         return new EvacuationProgress(count, underWay > 0, left, notes);
     }
 
-    /// The node's disk may be new or unmounted, so its records and alerts prove nothing.
+    /// A home can have a current label and still lack files, as after a failed recovery. An error about sending
+    /// replicas says nothing about the homes, and this node's full disk may be its cause.
+    private static boolean reportsError(Inventory homeNode) {
+        return homeNode.problems().stream()
+                .anyMatch(
+                        it -> it.severity() == Alert.Severity.ERROR && !it.key().contains("replica"));
+    }
+
+    /// The node's disk may be new or unmounted, which its records and alerts may not show yet.
     private Map<Owner, Lineage> homesOn(NodeName node) throws InterruptedException {
         try {
             return nodes.at(node).api(HomeService.class).homesOnDisk();
