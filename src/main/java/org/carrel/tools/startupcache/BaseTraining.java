@@ -4,12 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.config.Configuration;
@@ -42,7 +39,7 @@ final class BaseTraining {
     private BaseTraining() {}
 
     static void run(FeatureSet features, Path directory) throws IOException, InterruptedException {
-        loadRootOnlyClasses();
+
         Privileges.prepare();
         Gateway.preload();
         Files.createDirectory(directory.resolve("apps"));
@@ -87,35 +84,5 @@ final class BaseTraining {
     static void fetchPages(Server server) throws IOException {
         TrainingClient client = new TrainingClient(server.port(), "none");
         for (String page : List.of("/", "/sign-in", "/health/ready", ApiProtocol.APPS)) client.fetchPage(page);
-    }
-
-    /// Loads the classes that Carrel needs when it starts as root. The training run never executes them, so they
-    /// would otherwise be missing from the AOT cache.
-    private static void loadRootOnlyClasses() throws IOException {
-        Path own = Path.of(BaseTraining.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .getPath());
-        if (!Files.isRegularFile(own)) return; // The AOT cache can contain only classes from JAR files.
-        List<String> packages = List.of(
-                "org/carrel/main/",
-                "org/carrel/server/",
-                "org/carrel/launch/process/",
-                "org/carrel/launch/protocol/",
-                "org/carrel/launch/root/",
-                "org/carrel/gateway/restart/");
-        try (ZipFile jar = new ZipFile(own.toFile())) {
-            for (ZipEntry entry : Collections.list(jar.entries())) {
-                String file = entry.getName();
-                if (file.endsWith(".class") && packages.stream().anyMatch(file::startsWith))
-                    Class.forName(
-                            file.substring(0, file.length() - ".class".length()).replace('/', '.'),
-                            false,
-                            BaseTraining.class.getClassLoader());
-            }
-        } catch (ClassNotFoundException impossible) {
-            throw new IOException(impossible);
-        }
     }
 }

@@ -162,6 +162,7 @@ public final class WarmCommand implements Callable<Integer> {
 
     /// Runs a two-node cluster, so that the training also covers communication between nodes.
     private void trainCluster(Path directory) throws IOException, InterruptedException {
+        RootOnlyClasses.load();
         Path keyDirectory = directory.resolve("key");
         ClusterKey.create(keyDirectory, new ClusterName("warm"), Instant.now());
         Optional<ClusterKey> key = Optional.of(ClusterKey.open(keyDirectory));
