@@ -4,18 +4,38 @@
 carrel_base=${0%/*} carrel_socket=$1
 shift
 
+# When a program such as useradd replaces the machine's passwd file, the session's user has no name until Carrel has
+# mounted a new copy (PasswdOverlay). This function waits for that copy, and prints what identifies it.
+identify_accounts() (
+    attempts=0
+    # shellcheck disable=SC3013  # POSIX has -ef since 2024, and shells have had it for much longer.
+    while [ -f "$carrel_base/.passwd" ] && ! [ /etc/passwd -ef "$carrel_base/.passwd" ]; do
+        [ $((attempts += 1)) -le 50 ] || break
+        sleep 0.1
+    done
+    stat -L -c '%d %i %w' /etc/passwd 2>/dev/null
+)
+
+carrel_accounts=$(identify_accounts)
 if [ -z "${CARREL_SAFE_START:-}" ]; then
     [ -n "$carrel_socket" ] || exec "$@"
     # A stop signals all of the session's processes. This script must outlive the editor, which may still be saving.
     carrel_stopped=
     trap 'carrel_stopped=1' INT TERM HUP QUIT USR1 USR2
-    "$@"
-    carrel_status=$?
-    # A status above 125 means that the program is missing or was killed. RStudio makes a safe start by itself.
-    if [ "$carrel_status" = 0 ] || [ "$carrel_status" -gt 125 ] || [ -n "$carrel_stopped" ] ||
-        [ -e "$carrel_socket" ] || [ -e "$CARREL_SAFE_REPORT" ]; then
-        exit "$carrel_status"
-    fi
+    for _ in 1 2 3 4 5; do
+        "$@"
+        carrel_status=$?
+        # A status above 125 means that the program is missing or was killed. RStudio makes a safe start by itself.
+        if [ "$carrel_status" = 0 ] || [ "$carrel_status" -gt 125 ] || [ -n "$carrel_stopped" ] ||
+            [ -e "$carrel_socket" ] || [ -e "$CARREL_SAFE_REPORT" ]; then
+            exit "$carrel_status"
+        fi
+        carrel_before=$carrel_accounts
+        carrel_accounts=$(identify_accounts)
+        [ -z "$carrel_stopped" ] || exit "$carrel_status"
+        [ "$carrel_accounts" != "$carrel_before" ] || break
+        echo "carrel: the machine's accounts changed while the editor was starting" >&2
+    done
     trap - INT TERM HUP QUIT USR1 USR2
     echo "carrel: the editor exited with status $carrel_status while it was starting" >&2
 fi

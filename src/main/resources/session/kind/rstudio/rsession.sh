@@ -32,11 +32,16 @@ await_previous_r() (
     return 1
 )
 
+# See retry.sh.
+identify_accounts() { stat -L -c '%d %i %w' /etc/passwd 2>/dev/null; }
+
 # The file `loading` exists while R starts, and while it loads a workspace (hooks.R). If R died meanwhile, the next R
 # would die too, so the rest of the session is a safe start. The file `safe` then names the cause.
 fall_back_after_death_in_load() (
     cd "$CARREL_RSTUDIO_TMP" && cause=$(cat loading 2>/dev/null) || return
     case $cause in
+    # R also dies early if its user has no name for a moment.
+    '') [ "$(identify_accounts)" = "$(cat accounts 2>/dev/null)" ] || return ;;
     */environment)
         # Later sessions must not load this workspace either. hooks.R tells the user where it is.
         mkdir -p "$RSTUDIO_DATA_HOME/workspaces" &&
@@ -126,6 +131,7 @@ fi
 for carrel_flag in "$RSTUDIO_DATA_HOME"/sessions/active/session-*/properites/executing; do
     [ ! -f "$carrel_flag" ] || printf 0 >"$carrel_flag"
 done
+identify_accounts >"$CARREL_RSTUDIO_TMP/accounts"
 echo $$ >"$CARREL_RSTUDIO_TMP/r.pid"
 exec 9<&-
 

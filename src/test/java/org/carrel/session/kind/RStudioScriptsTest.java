@@ -95,6 +95,18 @@ class RStudioScriptsTest {
     }
 
     @Test
+    void an_r_that_dies_while_the_accounts_change_is_restarted_normally() throws Exception {
+        Files.writeString(home.resolve("quit.R"), "q('no')\n");
+        Files.writeString(home.resolve(".Renviron"), "R_TESTS=quit.R\n");
+        assertThat(session("cat('started')")).doesNotContain("started");
+        Files.delete(home.resolve(".Renviron"));
+        Files.writeString(temporary.resolve("accounts"), "a file that was replaced");
+
+        assertThat(output(startR(INITIALIZE, "cat('started')"))).endsWith("started");
+        assertThat(home.resolve("safe-start")).doesNotExist();
+    }
+
+    @Test
     void an_earlier_restart_does_not_count_against_the_safe_start() throws Exception {
         session();
         Files.writeString(home.resolve(".Rprofile"), "q('no')\n");

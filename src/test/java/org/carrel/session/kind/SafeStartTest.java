@@ -13,6 +13,8 @@ import java.util.Optional;
 import org.carrel.cluster.view.SafeStartReport;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.session.kind.KindDriver.Plan;
+import org.carrel.support.AccountFiles;
+import org.carrel.support.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +29,7 @@ class SafeStartTest {
     Path base;
 
     private Path home;
+    private List<String> wrapper = List.of();
 
     @BeforeEach
     void createHome() throws IOException {
@@ -41,6 +44,25 @@ class SafeStartTest {
 
         assertThat(run(editor, false, Map.of())).containsExactly("run", "run", "status 0");
         assertThat(reported()).contains("~/.jupyter/jupyter_notebook_config.json");
+    }
+
+    /// Unmounting the session's file has the same effect as `useradd` on the machine (`PasswdOverlay`).
+    @Test
+    @Needs(Needs.Thing.ROOT)
+    void an_editor_that_fails_while_the_accounts_change_runs_again_with_its_settings() throws Exception {
+        String mount = "cp /etc/passwd ../new && mv ../new ../.passwd && mount --bind ../.passwd /etc/passwd";
+        wrapper = List.of("unshare", "--mount", "sh", "-c", mount + " && exec \"$@\"", "sh");
+        String editor = """
+                echo run
+                [ ! -e changed ] || exec test /etc/passwd -ef ../.passwd
+                touch changed && umount /etc/passwd
+                (sleep 0.3 && %s) &
+                exit 1
+                """.formatted(mount);
+        try (var _ = AccountFiles.lock()) {
+            assertThat(run(editor, false, Map.of())).containsExactly("run", "run", "status 0");
+        }
+        assertThat(reported()).isEmpty();
     }
 
     @Test
@@ -143,6 +165,7 @@ class SafeStartTest {
         ProcessBuilder builder = new ProcessBuilder("setsid", "--wait")
                 .directory(home.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.command().addAll(wrapper);
         builder.command().addAll(plan.argv());
         builder.environment().clear();
         builder.environment().putAll(Map.of("HOME", home.toString(), "PATH", "/usr/bin:/bin"));
