@@ -7,7 +7,7 @@ import java.util.List;
 import org.carrel.domain.machine.SwapSpace;
 import org.carrel.domain.text.Message;
 
-/// The rules for sleeping sessions (docs/adr/0100).
+/// The rules for sleeping sessions (docs/adr/0100). [SleepDecision] says when a session sleeps.
 public final class SleepRules {
     /// The default idle timeout of an editor that can sleep.
     public static final Duration EXTENDED_TIMEOUT = Duration.ofDays(7);
@@ -18,7 +18,7 @@ public final class SleepRules {
     private SleepRules() {}
 
     /// Returns whether the session does no work that would keep it awake.
-    public static boolean isQuiet(IdlePolicy policy, ActivitySignals signals) {
+    static boolean isQuiet(IdlePolicy policy, ActivitySignals signals) {
         return !IdleDecision.isBusy(signals.working(), signals.cpuPercent())
                 && !(signals.runsTerminalCommand() && policy.countsTerminalCommand(signals.sinceInput()));
     }
@@ -28,14 +28,14 @@ public final class SleepRules {
         return policy.usual() && policy.after().equals(IdlePolicy.DEFAULT.after());
     }
 
-    public static IdleVerdict decideExtended(IdlePolicy policy, ActivitySignals signals, Instant now) {
+    static IdleVerdict decideExtended(IdlePolicy policy, ActivitySignals signals, Instant now) {
         return IdleDecision.decide(policy.withTimeout(EXTENDED_TIMEOUT), signals, now);
     }
 
     /// Decides about a session that has lost its extended timeout. The user still gets the whole warning period, so
     /// a cause that passes quickly stops nothing.
     /// @param cause why the timeout is no longer extended, as a clause
-    public static IdleVerdict decideAfterExtension(
+    static IdleVerdict decideAfterExtension(
             IdlePolicy policy, ActivitySignals signals, Instant lastExtendedAt, Message cause, Instant now) {
         Duration afterWarning =
                 IdleDecision.idleTime(signals).plus(Duration.between(now, lastExtendedAt.plus(policy.warning())));

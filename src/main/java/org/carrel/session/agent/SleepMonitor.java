@@ -13,7 +13,9 @@ import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.idle.SleepDecision;
 import org.carrel.domain.idle.SleepRules;
+import org.carrel.domain.idle.TimeoutExtension;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.machine.SwapSpace;
@@ -22,7 +24,6 @@ import org.carrel.domain.node.SwapShortage;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Sleep;
-import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.MemoryControl;
 import org.carrel.session.WeeklyHours;
@@ -31,13 +32,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Puts idle sessions to sleep, wakes them, and extends the idle timeout of editors that can sleep (docs/adr/0100).
-/// This class runs on the thread of `SessionMonitor`.
+/// This class gathers the facts for [SleepDecision] and [TimeoutExtension], and applies their results. It runs on the
+/// thread of `SessionMonitor`.
 final class SleepMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SleepMonitor.class);
     /// How long a session that could not be paged out stays awake.
     private static final Duration RETRY_PAUSE = Duration.ofMinutes(30);
 
-    private record Candidate(SessionRuntime runtime, Instant lastInput, Duration idleTime, Duration sleepAfter) {}
+    private record Candidate(SessionRuntime runtime, Instant lastInput, Duration idleTime, Duration sleepAfter) {
+        static Candidate of(SessionRuntime runtime, Instant lastInput, IdlePolicy policy, ActivitySignals signals) {
+            Duration sleepAfter = policy.sleepAfter().orElseThrow();
+            return new Candidate(runtime, lastInput, IdleDecision.idleTime(signals), sleepAfter);
+        }
+    }
 
     private record Swap(SwapSpace space, Set<SessionId> displaced) {
         static final Swap NONE = new Swap(SwapSpace.NONE, Set.of());
@@ -93,27 +100,26 @@ final class SleepMonitor implements AutoCloseable {
         SessionId id = session.id();
         if (runtime.sleeper().filter(Sleeper::hasNewInput).isPresent()) wake(runtime);
         if (runtime.sleeper().filter(Sleeper::hasFailed).isPresent()) retryAt.put(id, now.plus(RETRY_PAUSE));
-        Swap swap = maySleep(session, policy) ? swapOf(runtime) : Swap.NONE;
+        Swap swap = eligibility(session).allowsSleep(policy) ? swapOf(runtime) : Swap.NONE;
         IdleVerdict ordinary = IdleDecision.decide(policy, signals, now);
         Optional<Sleeper> sleeper = runtime.sleeper();
-        if (!swap.space().exists() || !SleepRules.isQuiet(policy, signals)) {
-            if (sleeper.isPresent()) wake(runtime);
-        } else if (sleeper.isPresent()) {
-            if (SleepRules.hasRoom(swap.space()))
-                sleeper.get().pageOutIfDue(pager, policy.sleepAfter().orElseThrow(), isNearlyFull());
-            Sleep sleep = sleeper.get().describe(ordinary instanceof IdleVerdict.Stop);
-            if (!session.sleep().equals(Optional.of(sleep))) agentContext.send(new NodeEvent.Asleep(id, sleep));
-        } else if (SleepRules.hasRoom(swap.space())) {
-            Candidate candidate = new Candidate(
-                    runtime,
-                    lastInput,
-                    IdleDecision.idleTime(signals),
-                    policy.sleepAfter().orElseThrow());
-            candidates.put(id, candidate);
-            if (candidate.idleTime().compareTo(candidate.sleepAfter()) >= 0) putToSleep(id);
+        switch (SleepDecision.decide(policy, signals, swap.space(), sleeper.isPresent())) {
+            case SleepDecision.StayAwake _ -> {}
+            case SleepDecision.SleepIfNeeded _ -> candidates.put(id, Candidate.of(runtime, lastInput, policy, signals));
+            case SleepDecision.FallAsleep _ -> {
+                candidates.put(id, Candidate.of(runtime, lastInput, policy, signals));
+                putToSleep(id);
+            }
+            case SleepDecision.StayAsleep(boolean mayPageOut) -> {
+                Sleeper current = sleeper.orElseThrow();
+                if (mayPageOut) current.pageOutIfDue(pager, policy.sleepAfter().orElseThrow(), isNearlyFull());
+                Sleep sleep = current.describe(ordinary instanceof IdleVerdict.Stop);
+                if (!session.sleep().equals(Optional.of(sleep))) agentContext.send(new NodeEvent.Asleep(id, sleep));
+            }
+            case SleepDecision.Wake _ -> wake(runtime);
         }
         if (!isEditor(session) || !SleepRules.isExtensible(policy)) return ordinary;
-        return decideForEditor(session, swap, policy, signals, now).orElse(ordinary);
+        return decideForEditor(session, swap, policy, signals, now);
     }
 
     /// Returns the idle times of the sessions that are awake and could sleep now.
@@ -166,36 +172,21 @@ final class SleepMonitor implements AutoCloseable {
         log.info("session woke session={}", id);
     }
 
-    /// Returns empty if the session's timeout has never been extended.
-    private Optional<IdleVerdict> decideForEditor(
+    private IdleVerdict decideForEditor(
             Session session, Swap swap, IdlePolicy policy, ActivitySignals signals, Instant now) {
-        Optional<Message> obstacle = obstacle(session, swap);
-        if (obstacle.isEmpty()) {
-            lastExtendedAt.put(session.id(), now);
-            return Optional.of(SleepRules.decideExtended(policy, signals, now));
-        }
-        // Users should not wait in line for a warning that nobody can see.
-        if (crowdedOut.contains(session.id()) && signals.connections() == 0)
-            lastExtendedAt.put(session.id(), now.minus(policy.warning()));
-        // The timeout may have been extended before Carrel restarted.
-        if (session.isAsleep()) lastExtendedAt.putIfAbsent(session.id(), now);
-        return Optional.ofNullable(lastExtendedAt.get(session.id()))
-                .map(at -> SleepRules.decideAfterExtension(policy, signals, at, obstacle.get(), now));
-    }
-
-    /// Returns why an editor's timeout cannot be extended now.
-    private Optional<Message> obstacle(Session session, Swap swap) {
-        if (!swap.space().exists())
-            return Optional.of(Message.of("idle.cannot-sleep", "the session can no longer sleep"));
-        if (view.nodes().stream().anyMatch(node -> node.name().equals(session.node()) && node.draining()))
-            return Optional.of(Message.of("idle.draining", "the server is being drained"));
-        if (swap.displaced().contains(session.id()))
-            return Optional.of(Message.of("idle.low-swap", "the server is short of swap space"));
-        if (crowdedOut.contains(session.id()))
-            return Optional.of(Message.of("idle.low-memory", "the server is short of memory"));
-        if (spentHours.includes(session, agentContext.now()))
-            return Optional.of(Message.of("idle.hours-spent", "your weekly hours are used up"));
-        return Optional.empty();
+        SessionId id = session.id();
+        TimeoutExtension.Conditions conditions = new TimeoutExtension.Conditions(
+                swap.space().exists(),
+                view.nodes().stream().anyMatch(node -> node.name().equals(session.node()) && node.draining()),
+                swap.displaced().contains(id),
+                crowdedOut.contains(id));
+        // Asking for the hours starts a check in the background, so ask only if the result matters.
+        boolean areHoursSpent = conditions.obstacle().isEmpty() && spentHours.includes(session, agentContext.now());
+        TimeoutExtension.Facts facts = new TimeoutExtension.Facts(
+                conditions, areHoursSpent, session.isAsleep(), Optional.ofNullable(lastExtendedAt.get(id)));
+        TimeoutExtension extension = TimeoutExtension.decide(policy, signals, facts, now);
+        extension.lastExtendedAt().ifPresent(at -> lastExtendedAt.put(id, at));
+        return extension.verdict();
     }
 
     private boolean isNearlyFull() {
@@ -204,13 +195,13 @@ final class SleepMonitor implements AutoCloseable {
                         node.committed().memoryBytes() > node.capacity().total().memoryBytes() / 5 * 4);
     }
 
-    private boolean maySleep(Session session, IdlePolicy policy) {
-        return agentContext.settings().capacity().overcommits()
-                && policy.sleepAfter().isPresent()
-                && !(session.owner() instanceof Owner.OfApp)
-                && !session.isUnopened()
-                && session.demand().gpus() == 0
-                && !retryAt.containsKey(session.id());
+    private SleepDecision.Eligibility eligibility(Session session) {
+        return new SleepDecision.Eligibility(
+                agentContext.settings().capacity().overcommits(),
+                session.owner() instanceof Owner.OfApp,
+                session.isUnopened(),
+                session.demand().gpus(),
+                retryAt.containsKey(session.id()));
     }
 
     /// The launchers of seats, engines and attached servers have no `MemoryControl`.
