@@ -22,35 +22,21 @@ import org.carrel.domain.session.SessionId;
 /// gain privileges. It shares only its mounts with the host, and is never restarted.
 /// @param instanceDirectory the sessions directory of this Carrel instance. If a machine has several instances, this
 ///     path shows which one owns the container.
-/// @param entrypoint the program and arguments that precede `command`
-/// @param uid the user that runs the container. Neither `uid` nor `gid` may be 0.
-/// @param groups the supplementary groups, at most `MAX_GROUPS`
-/// @param directory the working directory, or an empty string for the image's default
 /// @param network the name of a Docker network, never the host network
 /// @param mounts at most 64 mounts
 /// @param labels at most 32 labels, none with Carrel's reserved prefix
-/// @param gpus the names of the GPUs that the container may use
 /// @param skipsHealthCheck whether the image's `HEALTHCHECK` is turned off
-/// @param cgroupParent the cgroup of the node's cap, or an empty string for the engine's default
 public record ContainerSpec(
         SessionId id,
         String instanceDirectory,
         String image,
-        List<String> entrypoint,
-        List<String> command,
-        Map<String, String> environment,
-        int uid,
-        int gid,
-        List<Integer> groups,
-        String directory,
+        Program program,
+        User user,
         String network,
         List<Mount> mounts,
-        ResourceLimits limits,
+        Allocation allocation,
         Map<String, String> labels,
-        List<String> gpus,
-        boolean skipsHealthCheck,
-        String cgroupParent,
-        MemoryRules memoryRules) {
+        boolean skipsHealthCheck) {
     public static final String SESSION_LABEL = "org.carrel.session";
     public static final String INSTANCE_LABEL = "org.carrel.boxes";
 
@@ -72,6 +58,42 @@ public record ContainerSpec(
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
+    /// @param entrypoint the program and arguments that precede `command`
+    /// @param directory the working directory, or an empty string for the image's default
+    public record Program(
+            List<String> entrypoint, List<String> command, Map<String, String> environment, String directory) {
+        public Program {
+            entrypoint = List.copyOf(entrypoint);
+            command = List.copyOf(command);
+            environment = Map.copyOf(environment);
+        }
+    }
+
+    /// The user that runs the container. None of the IDs may be 0.
+    /// @param groups the supplementary groups, at most `MAX_GROUPS`
+    public record User(int uid, int gid, List<Integer> groups) {
+        public User {
+            require(uid > 0 && gid > 0, "containers must not run as root");
+            require(
+                    groups.size() <= MAX_GROUPS && groups.stream().allMatch(group -> group > 0),
+                    "the container's group IDs must be greater than 0");
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /// @param gpus the names of the GPUs that the container may use
+    /// @param cgroupParent the cgroup of the node's cap, or an empty string for the engine's default
+    public record Allocation(ResourceLimits limits, List<String> gpus, String cgroupParent, MemoryRules memoryRules) {
+        public static final Allocation NONE = new Allocation(ResourceLimits.NONE, List.of(), "", MemoryRules.DEFAULT);
+
+        public Allocation {
+            require(
+                    gpus.size() <= MAX_GPUS && gpus.stream().allMatch(GPU.asMatchPredicate()),
+                    "invalid GPU name in the container request");
+            gpus = List.copyOf(gpus);
+        }
+    }
+
     /// @param source the absolute path on the host
     /// @param target the absolute path in the container
     public record Mount(String source, String target, boolean readOnly) {
@@ -86,48 +108,19 @@ public record ContainerSpec(
 
     public ContainerSpec {
         require(Container.isImage(image), "invalid image name: " + image);
-        require(uid > 0 && gid > 0, "containers must not run as root");
         require(Container.isNetwork(network), "this network is not allowed for a container: " + network);
         require(mounts.size() <= MAX_MOUNTS, "a container can have at most " + MAX_MOUNTS + " mounts");
         require(labels.size() <= MAX_LABELS, "a container can have at most " + MAX_LABELS + " labels");
         require(
                 labels.keySet().stream().noneMatch(name -> name.startsWith(Container.RESERVED_LABEL_PREFIX)),
                 "container labels must not start with the prefix that is reserved for Carrel");
-        require(
-                groups.size() <= MAX_GROUPS && groups.stream().allMatch(group -> group > 0),
-                "the container's group IDs must be greater than 0");
-        require(
-                gpus.size() <= MAX_GPUS && gpus.stream().allMatch(GPU.asMatchPredicate()),
-                "invalid GPU name in the container request");
-        gpus = List.copyOf(gpus);
-        groups = List.copyOf(groups);
         labels = Map.copyOf(labels);
-        entrypoint = List.copyOf(entrypoint);
-        command = List.copyOf(command);
-        environment = Map.copyOf(environment);
         mounts = List.copyOf(mounts);
     }
 
     public ContainerSpec withMounts(List<Mount> others) {
         return new ContainerSpec(
-                id,
-                instanceDirectory,
-                image,
-                entrypoint,
-                command,
-                environment,
-                uid,
-                gid,
-                groups,
-                directory,
-                network,
-                others,
-                limits,
-                labels,
-                gpus,
-                skipsHealthCheck,
-                cgroupParent,
-                memoryRules);
+                id, instanceDirectory, image, program, user, network, others, allocation, labels, skipsHealthCheck);
     }
 
     /// Returns the name of the session's container. The engine rejects a second container with the same name.
@@ -136,15 +129,17 @@ public record ContainerSpec(
     }
 
     public ObjectNode json() {
-        ObjectNode all = JSON.objectNode().put("Image", image).put("User", uid + ":" + gid);
-        all.set("Entrypoint", texts(entrypoint));
-        all.set("Cmd", texts(command));
+        ResourceLimits limits = allocation.limits();
+        MemoryRules memoryRules = allocation.memoryRules();
+        ObjectNode all = JSON.objectNode().put("Image", image).put("User", user.uid() + ":" + user.gid());
+        all.set("Entrypoint", texts(program.entrypoint()));
+        all.set("Cmd", texts(program.command()));
         all.set(
                 "Env",
-                texts(environment.entrySet().stream()
+                texts(program.environment().entrySet().stream()
                         .map(variable -> variable.getKey() + "=" + variable.getValue())
                         .toList()));
-        if (!directory.isEmpty()) all.put("WorkingDir", directory);
+        if (!program.directory().isEmpty()) all.put("WorkingDir", program.directory());
         if (skipsHealthCheck) all.putObject("Healthcheck").putArray("Test").add("NONE");
         ObjectNode labelsJson =
                 all.putObject("Labels").put(SESSION_LABEL, id.value()).put(INSTANCE_LABEL, instanceDirectory);
@@ -160,7 +155,7 @@ public record ContainerSpec(
                 .put("UsernsMode", "host");
         host.putArray("CapDrop").add("ALL");
         ArrayNode more = host.putArray("GroupAdd");
-        for (int group : groups) more.add(Integer.toString(group));
+        for (int group : user.groups()) more.add(Integer.toString(group));
         host.putArray("SecurityOpt").add("no-new-privileges");
         host.putObject("LogConfig")
                 .put("Type", "json-file")
@@ -178,10 +173,10 @@ public record ContainerSpec(
             host.put("Memory", limits.memoryBytes()).put("MemorySwap", limits.memoryBytes() + memoryRules.swapBytes());
         if (memoryRules.protectedBytes() > 0) host.put("MemoryReservation", memoryRules.protectedBytes());
         memoryRules.swappiness().ifPresent(it -> host.put("MemorySwappiness", it));
-        if (!cgroupParent.isEmpty()) host.put("CgroupParent", cgroupParent);
-        if (!gpus.isEmpty()) {
+        if (!allocation.cgroupParent().isEmpty()) host.put("CgroupParent", allocation.cgroupParent());
+        if (!allocation.gpus().isEmpty()) {
             ObjectNode request = host.putArray("DeviceRequests").addObject();
-            request.set("DeviceIDs", texts(gpus));
+            request.set("DeviceIDs", texts(allocation.gpus()));
             request.putArray("Capabilities").addArray().add("gpu");
         }
         ArrayNode mountsJson = host.putArray("Mounts");
@@ -220,26 +215,28 @@ public record ContainerSpec(
                     mount.path("Source").asText(),
                     mount.path("Target").asText(),
                     mount.path("ReadOnly").asBoolean(true)));
+        List<Integer> groups =
+                texts(host.path("GroupAdd")).stream().map(Integer::valueOf).toList();
         return new ContainerSpec(
                 new SessionId(json.path("Labels").path(SESSION_LABEL).asText()),
                 json.path("Labels").path(INSTANCE_LABEL).asText(),
                 json.path("Image").asText(),
-                texts(json.path("Entrypoint")),
-                texts(json.path("Cmd")),
-                environment,
-                Integer.parseInt(user[0]),
-                Integer.parseInt(user[1]),
-                texts(host.path("GroupAdd")).stream().map(Integer::valueOf).toList(),
-                json.path("WorkingDir").asText(),
+                new Program(
+                        texts(json.path("Entrypoint")),
+                        texts(json.path("Cmd")),
+                        environment,
+                        json.path("WorkingDir").asText()),
+                new User(Integer.parseInt(user[0]), Integer.parseInt(user[1]), groups),
                 host.path("NetworkMode").asText(),
                 mounts,
-                new ResourceLimits(
-                        cpuShare(host), cpuMillis(host), host.path("Memory").asLong()),
+                new Allocation(
+                        new ResourceLimits(
+                                cpuShare(host), cpuMillis(host), host.path("Memory").asLong()),
+                        texts(host.path("DeviceRequests").path(0).path("DeviceIDs")),
+                        host.path("CgroupParent").asText(),
+                        memoryRules(host)),
                 labels,
-                texts(host.path("DeviceRequests").path(0).path("DeviceIDs")),
-                json.at("/Healthcheck/Test/0").asText().equals("NONE"),
-                host.path("CgroupParent").asText(),
-                memoryRules(host));
+                json.at("/Healthcheck/Test/0").asText().equals("NONE"));
     }
 
     private static MemoryRules memoryRules(JsonNode host) {

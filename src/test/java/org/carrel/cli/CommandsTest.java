@@ -26,8 +26,10 @@ import java.util.stream.Stream;
 import org.carrel.api.DrainItem;
 import org.carrel.base.http.RequestId;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.domain.app.AppChanges;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -1196,19 +1198,13 @@ class CommandsTest {
                 FakeAgent.NOW,
                 new Capacity(Resources.NONE, 4, 1),
                 Resources.NONE,
-                sessions,
-                0,
-                0,
+                Optional.empty(),
+                new SessionCounts(sessions, 0, 0, asleep),
                 false,
-                0,
-                0,
-                0,
-                0,
+                MachineReading.NONE,
                 "",
                 Metadata.NONE,
-                List.of(),
-                asleep,
-                Optional.empty());
+                List.of());
         OtherNode.Hint hint = new OtherNode.Hint(
                 facts,
                 new Candidate("10.0.0.2", 7443),

@@ -706,16 +706,18 @@ class SettingsTest {
                                 new PublishingRules(
                                         new Audience(Set.of(new UserId("ben")), Set.of("staff")),
                                         Optional.of(new Visitors(20)),
-                                        new Resources(50, 512L << 20),
-                                        true,
-                                        Optional.of(2L << 30),
-                                        Optional.of(6L << 30),
-                                        Duration.ofMinutes(2),
+                                        new PublishingRules.Sessions(
+                                                new Resources(50, 512L << 20),
+                                                true,
+                                                Optional.of(2L << 30),
+                                                Optional.of(6L << 30),
+                                                Duration.ofMinutes(2)),
                                         1L << 30,
-                                        Duration.ofHours(2),
-                                        8L << 30,
-                                        Optional.of("file:///srv/cran"),
-                                        Optional.of("https://pypi.lab.example/simple"),
+                                        new PublishingRules.Builds(
+                                                Duration.ofHours(2),
+                                                8L << 30,
+                                                Optional.of("file:///srv/cran"),
+                                                Optional.of("https://pypi.lab.example/simple")),
                                         new ApiRules(12, Duration.ofMinutes(10)),
                                         true))
                         .with(ScheduleLimits.SECTION, ScheduleLimits.DEFAULT)

@@ -14,21 +14,17 @@ class ContainerSpecTest {
             new SessionId("k7m2p4q6r3s5t5v6"),
             "/var/lib/carrel/boxes",
             "rocker/shiny:4",
-            List.of("/usr/bin/env"),
-            List.of("R"),
-            Map.of("LANG", "C.UTF-8"),
-            70_002,
-            70_002,
-            List.of(44),
-            "",
+            new ContainerSpec.Program(List.of("/usr/bin/env"), List.of("R"), Map.of("LANG", "C.UTF-8"), ""),
+            new ContainerSpec.User(70_002, 70_002, List.of(44)),
             "none",
             List.of(),
-            new ResourceLimits(500, 2500, 1L << 30),
+            new ContainerSpec.Allocation(
+                    new ResourceLimits(500, 2500, 1L << 30),
+                    List.of("GPU-1"),
+                    "carrel-node1.slice",
+                    new MemoryRules(900, 4096, 8192, OptionalInt.of(0))),
             Map.of(),
-            List.of("GPU-1"),
-            true,
-            "carrel-node1.slice",
-            new MemoryRules(900, 4096, 8192, OptionalInt.of(0)));
+            true);
 
     @Test
     void the_container_specification_survives_a_json_round_trip() {

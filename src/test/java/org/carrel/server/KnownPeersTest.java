@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.machine.Capacity;
@@ -98,14 +100,10 @@ class KnownPeersTest {
                 Instant.EPOCH,
                 new Capacity(new Resources(1000, 1L << 30), 10, 1),
                 new Resources(0, 0),
-                0,
-                0,
-                0,
+                Optional.empty(),
+                SessionCounts.NONE,
                 false,
-                1,
-                1,
-                1,
-                1,
+                new MachineReading(1, 1, 1, 1),
                 "",
                 Metadata.NONE,
                 java.util.List.of());

@@ -17,9 +17,11 @@ import java.util.function.UnaryOperator;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.SharingAnswer;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Sample;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.StartOutlook;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -576,14 +578,10 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
                 NOW,
                 new Capacity(new Resources(2000, 1L << 32), capacity, 2),
                 new Resources(500, 1 << 28),
-                (int) live(),
-                0,
-                0,
+                Optional.empty(),
+                new SessionCounts((int) live(), 0, 0, 0),
                 draining,
-                12.5,
-                1L << 30,
-                1L << 33,
-                0.42,
+                new MachineReading(12.5, 1L << 30, 1L << 33, 0.42),
                 "each user has a uid",
                 metadata,
                 List.of());

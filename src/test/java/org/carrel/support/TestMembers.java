@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
@@ -112,14 +114,10 @@ public final class TestMembers {
                 FakeAgent.NOW,
                 capacity,
                 Resources.NONE,
-                0,
-                0,
-                0,
+                Optional.empty(),
+                SessionCounts.NONE,
                 draining,
-                0,
-                0,
-                0,
-                0,
+                MachineReading.NONE,
                 "",
                 metadata,
                 List.of());

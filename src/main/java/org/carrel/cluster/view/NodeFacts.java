@@ -12,78 +12,48 @@ import org.carrel.domain.node.Overcommit;
 
 /// The status that a node reports about itself.
 /// @param committed the charges of all reserved, starting and running sessions, plus those that guests use
-/// @param cpuPercent the CPU usage of the whole machine, from 0 to 100
-/// @param memoryUsedBytes the memory usage of the whole machine
+/// @param overcommit present if the node admits sessions by their measured use
 /// @param isolation a sentence that describes how the node isolates users
 /// @param metadata the node's stored metadata
 /// @param guests the users who work directly in an attached server on the node
-/// @param asleep how many of the `sessions` sleep
-/// @param overcommit present if the node admits sessions by their measured use
 public record NodeFacts(
         NodeName name,
         String version,
         Instant since,
         Capacity capacity,
         Resources committed,
-        int sessions,
-        int starting,
-        int queued,
+        Optional<Overcommit> overcommit,
+        SessionCounts sessions,
         boolean draining,
-        double cpuPercent,
-        long memoryUsedBytes,
-        long memoryTotalBytes,
-        double load1,
+        MachineReading machine,
         String isolation,
         Metadata metadata,
-        List<Guest> guests,
-        int asleep,
-        Optional<Overcommit> overcommit) {
+        List<Guest> guests) {
     public NodeFacts {
         guests = List.copyOf(guests);
     }
 
-    /// Describes a node that reserves each session's demand in full.
-    public NodeFacts(
-            NodeName name,
-            String version,
-            Instant since,
-            Capacity capacity,
-            Resources committed,
-            int sessions,
-            int starting,
-            int queued,
-            boolean draining,
-            double cpuPercent,
-            long memoryUsedBytes,
-            long memoryTotalBytes,
-            double load1,
-            String isolation,
-            Metadata metadata,
-            List<Guest> guests) {
-        this(
+    /// Describes a node without sessions, measurements or metadata.
+    public static NodeFacts empty(NodeName name, String version, Instant since, Capacity capacity) {
+        return new NodeFacts(
                 name,
                 version,
                 since,
                 capacity,
-                committed,
-                sessions,
-                starting,
-                queued,
-                draining,
-                cpuPercent,
-                memoryUsedBytes,
-                memoryTotalBytes,
-                load1,
-                isolation,
-                metadata,
-                guests,
-                0,
-                Optional.empty());
+                Resources.NONE,
+                Optional.empty(),
+                SessionCounts.NONE,
+                false,
+                MachineReading.NONE,
+                "",
+                Metadata.NONE,
+                List.of());
     }
 
     /// Returns the load with which a user's new session competes.
     public NodeLoad load() {
-        return new NodeLoad(capacity, committed, sessions - asleep + guests.size(), starting, queued, overcommit);
+        int live = sessions.inUse() - sessions.asleep() + guests.size();
+        return new NodeLoad(capacity, committed, live, sessions.starting(), sessions.queued(), overcommit);
     }
 
     public boolean hasEngine() {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Loop;
 import org.carrel.base.file.FileTimeouts;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.Views;
 import org.carrel.launch.HostCpuSampler;
@@ -54,8 +55,9 @@ final class LoadRecorder implements LoadSource, AutoCloseable {
     void sample() throws InterruptedException {
         Instant now = clock.instant();
         for (NodeFacts facts : agent.current().nodes()) {
-            store.add(now, Metric.SESSIONS, facts.sessions());
-            addPercent(now, Metric.MEMORY, facts.memoryUsedBytes(), facts.memoryTotalBytes());
+            store.add(now, Metric.SESSIONS, facts.sessions().inUse());
+            MachineReading machine = facts.machine();
+            addPercent(now, Metric.MEMORY, machine.memoryUsedBytes(), machine.memoryTotalBytes());
         }
         sampleCpu(now);
         for (var disk : disks.entrySet()) sampleDisk(now, disk.getKey(), disk.getValue());

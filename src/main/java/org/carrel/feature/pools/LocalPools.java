@@ -151,7 +151,7 @@ public final class LocalPools implements Pools, AutoCloseable {
                 sites.add(new ManagedPools.PoolDefinition(
                         pool.rules(),
                         pool.rental().purpose(),
-                        pool.rental().type(),
+                        pool.rental().instance().type(),
                         pool.demo()
                                 ? new DemoMachines(key.publicKey(), directory.resolve("demo-machines"), time)
                                 : MachineEngines.ec2(pool.rental().withOrderKey(key.publicKey()), time)));

@@ -25,10 +25,10 @@ final class ContainerTmp {
     /// The mount would hide what the image has in `/tmp`. For a mount below `/tmp`, the engine would also create
     /// the mount point as root in the session's directory.
     private static boolean needsImagesTmp(ContainerSpec container, JsonNode image) {
-        List<String> texts = new ArrayList<>(container.entrypoint());
-        texts.addAll(container.command());
-        texts.addAll(container.environment().values());
-        texts.add(container.directory());
+        List<String> texts = new ArrayList<>(container.program().entrypoint());
+        texts.addAll(container.program().command());
+        texts.addAll(container.program().environment().values());
+        texts.add(container.program().directory());
         for (Mount mount : container.mounts()) texts.add(mount.target());
         texts.add(image.path("WorkingDir").asText());
         for (JsonNode variable : image.path("Env")) texts.add(variable.asText());

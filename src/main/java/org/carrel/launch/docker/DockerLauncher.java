@@ -236,22 +236,22 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                 spec.id(),
                 instanceDirectory(),
                 container.image(),
-                entrypoint,
-                command,
-                environment(spec, runAs, temporary),
-                runAs.uid(),
-                runAs.gid(),
-                runAs.groups(),
-                // The image's default command runs in the image's working directory.
-                spec.argv().isEmpty() ? "" : spec.directory(),
+                new ContainerSpec.Program(
+                        entrypoint,
+                        command,
+                        environment(spec, runAs, temporary),
+                        // The image's default command runs in the image's working directory.
+                        spec.argv().isEmpty() ? "" : spec.directory()),
+                new ContainerSpec.User(runAs.uid(), runAs.gid(), runAs.groups()),
                 container.network().orElse(spec.port().isPresent() ? NO_NETWORK : DEFAULT_NETWORK),
                 mounts,
-                spec.limits(),
+                new ContainerSpec.Allocation(
+                        spec.limits(),
+                        spec.gpus(),
+                        cap.map(Cgroup::engineName).orElse(""),
+                        cap.map(it -> MemoryRules.of(spec.limits(), it.isV1())).orElse(MemoryRules.DEFAULT)),
                 labels,
-                spec.gpus(),
-                container.skipsHealthCheck(),
-                cap.map(Cgroup::engineName).orElse(""),
-                cap.map(it -> MemoryRules.of(spec.limits(), it.isV1())).orElse(MemoryRules.DEFAULT));
+                container.skipsHealthCheck());
         return host.hasPrivateTmp() ? ContainerTmp.mount(result, image, temporary) : result;
     }
 

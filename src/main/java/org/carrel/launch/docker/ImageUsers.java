@@ -9,10 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.RandomBytes;
-import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.ContainerSpec;
-import org.carrel.launch.MemoryRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,21 +72,13 @@ final class ImageUsers {
                 temporaryId,
                 instanceDirectory,
                 image,
-                List.of(),
-                List.of("none"),
-                Map.of(),
-                UID,
-                UID,
-                List.of(),
-                "",
+                new ContainerSpec.Program(List.of(), List.of("none"), Map.of(), ""),
+                new ContainerSpec.User(UID, UID, List.of()),
                 "none",
                 List.of(),
-                ResourceLimits.NONE,
+                ContainerSpec.Allocation.NONE,
                 Map.of(),
-                List.of(),
-                false,
-                "",
-                MemoryRules.DEFAULT);
+                false);
         String container = "/containers/" + ContainerSpec.name(temporaryId);
         engine.request(
                 "POST", "/containers/create?name=" + ContainerSpec.name(temporaryId), Optional.of(unused.json()));

@@ -150,20 +150,22 @@ final class ContainerEngineProxy {
             require(
                     ContainerSpec.name(spec.id()).equals(create.group(1)),
                     "the container name does not match the session ID");
+            String requestedParent = spec.allocation().cgroupParent();
             require(
-                    spec.cgroupParent().isEmpty() || spec.cgroupParent().equals(cgroupParent),
+                    requestedParent.isEmpty() || requestedParent.equals(cgroupParent),
                     "the container's parent cgroup is not the cgroup of this node's sessions");
+            ContainerSpec.User user = spec.user();
             if (!isAllowedAccount.test(spec)) {
                 require(
-                        uids.test(spec.uid()),
-                        "uid " + spec.uid() + " is not one of the uids that Carrel uses for sessions");
+                        uids.test(user.uid()),
+                        "uid " + user.uid() + " is not one of the uids that Carrel uses for sessions");
                 // Other groups can have more privileges. For example, the docker group is equivalent to root.
                 require(
-                        spec.gid() == spec.uid() && spec.groups().isEmpty(),
-                        "gid " + spec.gid() + " is not the session user's own group");
+                        user.gid() == user.uid() && user.groups().isEmpty(),
+                        "gid " + user.gid() + " is not the session user's own group");
             }
             for (ContainerSpec.Mount mount : spec.mounts()) {
-                requireReachable(mount.source(), spec);
+                requireReachable(mount.source(), user);
                 // Write access to the Docker socket is equivalent to root access on the host.
                 require(
                         !Files.exists(engine) || !engine.toRealPath().startsWith(mount.source()),
@@ -193,19 +195,19 @@ final class ContainerEngineProxy {
     private static ContainerSpec restrictMounts(ContainerSpec spec) throws IOException {
         List<ContainerSpec.Mount> mounts = new ArrayList<>();
         for (ContainerSpec.Mount mount : spec.mounts()) {
-            boolean readOnly = mount.readOnly() || !mayWrite(spec, Path.of(mount.source()));
+            boolean readOnly = mount.readOnly() || !mayWrite(spec.user(), Path.of(mount.source()));
             mounts.add(new ContainerSpec.Mount(mount.source(), mount.target(), readOnly));
         }
         return spec.withMounts(mounts);
     }
 
-    private static boolean mayWrite(ContainerSpec user, Path path) throws IOException {
+    private static boolean mayWrite(ContainerSpec.User user, Path path) throws IOException {
         int mode = unixAttribute(path, "mode");
         if (unixAttribute(path, "uid") == user.uid()) return (mode & 0200) != 0;
         return (mode & (isInGroup(user, unixAttribute(path, "gid")) ? 020 : 02)) != 0;
     }
 
-    private static boolean isInGroup(ContainerSpec user, int group) {
+    private static boolean isInGroup(ContainerSpec.User user, int group) {
         return group == user.gid() || user.groups().contains(group);
     }
 
@@ -214,7 +216,7 @@ final class ContainerEngineProxy {
     ///
     /// Also checks that the user cannot replace any part of the path with a symbolic link. The engine resolves the
     /// path again later and would follow such a link.
-    private static void requireReachable(String source, ContainerSpec user) throws IOException {
+    private static void requireReachable(String source, ContainerSpec.User user) throws IOException {
         Path path = Path.of(source);
         require(Files.exists(path), "the volume source " + source + " does not exist on this node");
         require(
@@ -234,7 +236,7 @@ final class ContainerEngineProxy {
         }
     }
 
-    private static boolean mayReplace(ContainerSpec user, Path inner, Path parent) throws IOException {
+    private static boolean mayReplace(ContainerSpec.User user, Path inner, Path parent) throws IOException {
         if (unixAttribute(parent, "uid") == user.uid()) return true;
         int mode = unixAttribute(parent, "mode");
         boolean writable = (mode & 02) != 0 || (mode & 020) != 0 && isInGroup(user, unixAttribute(parent, "gid"));

@@ -307,11 +307,12 @@ public final class LocalProcessControl implements ProcessControl {
     /// Returns whether the container runs as the personal system account that owns the session's directory. If the
     /// container has a group that the account lacks, returns false.
     boolean runsAsPersonalAccount(ContainerSpec spec) {
-        if (!SystemAccounts.isInPersonalRange(spec.uid())
-                || !SessionDirectory.of(directories, spec.id()).uid().equals(OptionalInt.of(spec.uid()))) return false;
-        return SystemAccounts.of(spec.uid())
+        ContainerSpec.User user = spec.user();
+        if (!SystemAccounts.isInPersonalRange(user.uid())
+                || !SessionDirectory.of(directories, spec.id()).uid().equals(OptionalInt.of(user.uid()))) return false;
+        return SystemAccounts.of(user.uid())
                 .filter(account ->
-                        account.gid() == spec.gid() && AccountGroups.of(account).containsAll(spec.groups()))
+                        account.gid() == user.gid() && AccountGroups.of(account).containsAll(user.groups()))
                 .isPresent();
     }
 

@@ -16,10 +16,12 @@ import java.util.stream.Stream;
 import org.carrel.base.ProgramVersion;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.view.Guest;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode.Hint;
 import org.carrel.cluster.view.OtherNode.SessionHint;
 import org.carrel.cluster.view.OvercommitJson;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
@@ -234,18 +236,18 @@ final class NodeGossip {
                 beat,
                 facts.committed().cpuMillis(),
                 facts.committed().memoryBytes(),
-                facts.sessions(),
-                facts.starting(),
-                facts.queued(),
+                facts.sessions().inUse(),
+                facts.sessions().starting(),
+                facts.sessions().queued(),
                 facts.draining(),
-                facts.cpuPercent(),
-                facts.memoryUsedBytes(),
-                facts.memoryTotalBytes(),
-                facts.load1(),
+                facts.machine().cpuPercent(),
+                facts.machine().memoryUsedBytes(),
+                facts.machine().memoryTotalBytes(),
+                facts.machine().load1(),
                 phis,
                 details.homes(),
                 facts.committed().gpus(),
-                facts.asleep(),
+                facts.sessions().asleep(),
                 OvercommitJson.of(facts.overcommit()));
     }
 
@@ -321,14 +323,10 @@ final class NodeGossip {
                         Optional.ofNullable(about.engine()),
                         Boolean.TRUE.equals(about.overcommits())),
                 new Resources(load.cpuMillis(), load.memoryBytes(), orZero(load.gpus())),
-                load.sessions(),
-                load.starting(),
-                load.queued(),
+                OvercommitJson.read(load.overcommit()),
+                new SessionCounts(load.sessions(), load.starting(), load.queued(), orZero(load.asleep())),
                 load.draining(),
-                load.cpuPercent(),
-                load.memoryUsedBytes(),
-                load.memoryTotalBytes(),
-                load.load1(),
+                new MachineReading(load.cpuPercent(), load.memoryUsedBytes(), load.memoryTotalBytes(), load.load1()),
                 about.isolation(),
                 new Metadata(about.metadata()),
                 guestList.guests().stream()
@@ -339,9 +337,7 @@ final class NodeGossip {
                                 entry.since(),
                                 entry.working(),
                                 Optional.of(entry.project()).filter(it -> !it.isEmpty())))
-                        .toList(),
-                orZero(load.asleep()),
-                OvercommitJson.read(load.overcommit()));
+                        .toList());
         Set<AppId> apps = new HashSet<>();
         for (String app : about.apps()) apps.add(new AppId(app));
         List<SessionHint> sessions = new ArrayList<>();

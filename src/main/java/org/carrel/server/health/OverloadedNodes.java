@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -57,10 +58,11 @@ public final class OverloadedNodes implements AlertSource {
                 .map(OtherNode.Hint::facts);
         Map<Resource, Double> used = new LinkedHashMap<>();
         Stream.concat(view.nodes().stream(), others).forEach(node -> {
-            used.put(new Resource(node.name(), CPU), node.cpuPercent());
+            MachineReading machine = node.machine();
+            used.put(new Resource(node.name(), CPU), machine.cpuPercent());
             used.put(
                     new Resource(node.name(), MEMORY),
-                    100.0 * node.memoryUsedBytes() / Math.max(1, node.memoryTotalBytes()));
+                    100.0 * machine.memoryUsedBytes() / Math.max(1, machine.memoryTotalBytes()));
         });
         update(used);
     }

@@ -94,9 +94,18 @@ public final class Metrics implements AutoCloseable {
                 "carrel.node.capacity.sessions",
                 "Maximum number of concurrent sessions",
                 node -> node.capacity().sessions());
-        bindNode("carrel.node.sleeping", "Number of sessions that are asleep", NodeFacts::asleep);
-        bindNode("carrel.node.queued", "Number of sessions waiting in the queue", NodeFacts::queued);
-        bindNode("carrel.node.starting", "Number of sessions that are starting", NodeFacts::starting);
+        bindNode(
+                "carrel.node.sleeping",
+                "Number of sessions that are asleep",
+                node -> node.sessions().asleep());
+        bindNode(
+                "carrel.node.queued",
+                "Number of sessions waiting in the queue",
+                node -> node.sessions().queued());
+        bindNode(
+                "carrel.node.starting",
+                "Number of sessions that are starting",
+                node -> node.sessions().starting());
         bindNode(
                 "carrel.node.draining",
                 "1 if this node is draining and accepts no new sessions, otherwise 0",

@@ -26,6 +26,7 @@ import org.carrel.cluster.MetadataStore;
 import org.carrel.cluster.ServiceStatus;
 import org.carrel.cluster.SharingAnswer;
 import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.cluster.view.Views;
@@ -576,7 +577,6 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     }
 
     private NodeFacts facts(NodeState state, Instant since) {
-        NodeGauge.Reading reading = sessionMonitor.reading();
         AgentSettings settings = agentContext.settings();
         return new NodeFacts(
                 settings.node(),
@@ -584,19 +584,13 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 since,
                 settings.capacity(),
                 state.load().committed(),
-                state.inUse(),
-                state.starting(),
-                state.queued(),
+                state.load().overcommit(),
+                new SessionCounts(state.inUse(), state.starting(), state.queued(), state.asleep()),
                 state.draining(),
-                reading.cpuPercent(),
-                reading.memoryUsedBytes(),
-                reading.memoryTotalBytes(),
-                reading.load1(),
+                sessionMonitor.reading(),
                 settings.isolation(),
                 metadata.current(),
-                guests.current(),
-                state.asleep(),
-                state.load().overcommit());
+                guests.current());
     }
 
     NodeName name() {

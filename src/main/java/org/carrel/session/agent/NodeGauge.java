@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.launch.HostCpuSampler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,12 +25,6 @@ final class NodeGauge {
     private static final int MAX_FILE_BYTES = 64 << 10;
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,19}");
 
-    /// @param cpuPercent the CPU usage of the whole machine since the previous reading, from 0 to 100; 0 for the
-    ///     first reading
-    record Reading(double cpuPercent, long memoryUsedBytes, long memoryTotalBytes, double load1) {
-        static final Reading NONE = new Reading(0, 0, 0, 0);
-    }
-
     private record Memory(long used, long total) {}
 
     private final Path proc = Path.of("/proc");
@@ -37,14 +32,14 @@ final class NodeGauge {
     private final HostCpuSampler cpu = new HostCpuSampler();
     private boolean hasLoggedFailure;
 
-    Reading read() {
+    MachineReading read() {
         try {
             Memory memory = memory();
-            return new Reading(cpu.percent(text(proc.resolve("stat"))), memory.used(), memory.total(), load1());
+            return new MachineReading(cpu.percent(text(proc.resolve("stat"))), memory.used(), memory.total(), load1());
         } catch (IOException | RuntimeException e) {
             if (!hasLoggedFailure) log.warn("could not read the node's resource usage cause={}", e.toString());
             hasLoggedFailure = true;
-            return Reading.NONE;
+            return MachineReading.NONE;
         }
     }
 

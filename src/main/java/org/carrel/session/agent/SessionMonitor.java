@@ -22,6 +22,7 @@ import org.carrel.base.Cadence;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
 import org.carrel.base.http.Feed;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.SessionTable;
 import org.carrel.cluster.view.View;
@@ -86,7 +87,7 @@ final class SessionMonitor implements AutoCloseable {
     private LiveSessions live = new LiveSessions(SessionTable.EMPTY);
     private Instant lastSampledAt;
     private long round;
-    private volatile NodeGauge.Reading reading;
+    private volatile MachineReading reading;
 
     SessionMonitor(
             AgentContext agentContext,
@@ -123,7 +124,7 @@ final class SessionMonitor implements AutoCloseable {
         sleep.follow(hours);
     }
 
-    NodeGauge.Reading reading() {
+    MachineReading reading() {
         return reading;
     }
 

@@ -19,7 +19,6 @@ import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
-import org.carrel.domain.node.Metadata;
 import org.carrel.domain.node.Overcommit;
 import org.jspecify.annotations.Nullable;
 
@@ -159,18 +158,18 @@ public final class NodeMapper {
                 version.number(),
                 state,
                 facts.since(),
-                facts.sessions(),
+                facts.sessions().inUse(),
                 facts.capacity().sessions(),
-                facts.starting(),
-                facts.queued(),
+                facts.sessions().starting(),
+                facts.sessions().queued(),
                 facts.committed().memoryBytes(),
                 facts.capacity().total().memoryBytes(),
                 facts.committed().cpuMillis(),
                 facts.capacity().total().cpuMillis(),
-                facts.cpuPercent(),
-                facts.memoryUsedBytes(),
-                facts.memoryTotalBytes(),
-                facts.load1(),
+                facts.machine().cpuPercent(),
+                facts.machine().memoryUsedBytes(),
+                facts.machine().memoryTotalBytes(),
+                facts.machine().load1(),
                 facts.isolation(),
                 roles.stream().sorted().toList(),
                 labels,
@@ -189,29 +188,13 @@ public final class NodeMapper {
                 version.commit(),
                 facts.capacity().engine().orElse(null),
                 revision.orElse(null),
-                facts.asleep(),
+                facts.sessions().asleep(),
                 facts.overcommit().map(it -> it.reclaimable().memoryBytes()).orElse(null),
                 reportedPhi.orElse(null));
     }
 
     private static NodeFacts emptyFacts(NodeName name) {
-        return new NodeFacts(
-                name,
-                "",
-                Instant.EPOCH,
-                new Capacity(Resources.NONE, 0, 1),
-                Resources.NONE,
-                0,
-                0,
-                0,
-                false,
-                0,
-                0,
-                0,
-                0,
-                "",
-                Metadata.NONE,
-                List.of());
+        return NodeFacts.empty(name, "", Instant.EPOCH, new Capacity(Resources.NONE, 0, 1));
     }
 
     /// Returns the node's metadata without the `grant.` entries. Earlier Carrel versions store a user's quota

@@ -60,20 +60,17 @@ class ContainerTmpTest {
                 new SessionId("k7m2p4q6r3s5t5v6"),
                 "/var/lib/carrel/boxes",
                 "rocker/shiny:4",
-                List.of("/usr/bin/env"),
-                List.of(program),
-                Map.of("TMPDIR", TEMPORARY, "DATA", variable),
-                70_002,
-                70_002,
-                List.of(),
-                directory,
+                new ContainerSpec.Program(
+                        List.of("/usr/bin/env"),
+                        List.of(program),
+                        Map.of("TMPDIR", TEMPORARY, "DATA", variable),
+                        directory),
+                new ContainerSpec.User(70_002, 70_002, List.of()),
                 "none",
                 List.of(AT_OWN_PATH),
-                new ResourceLimits(500, 2500, 1L << 30),
+                new ContainerSpec.Allocation(
+                        new ResourceLimits(500, 2500, 1L << 30), List.of(), "", MemoryRules.DEFAULT),
                 Map.of(),
-                List.of(),
-                false,
-                "",
-                MemoryRules.DEFAULT);
+                false);
     }
 }

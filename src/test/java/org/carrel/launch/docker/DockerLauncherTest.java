@@ -42,7 +42,6 @@ import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
 import org.carrel.launch.MemoryControlChecks;
-import org.carrel.launch.MemoryRules;
 import org.carrel.launch.Signal;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
@@ -413,21 +412,13 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
                 id,
                 directories.sessions().toString(),
                 Dockerd.TINY,
-                List.of(),
-                List.of("sh"),
-                Map.of(),
-                70_000,
-                70_000,
-                List.of(),
-                "",
+                new ContainerSpec.Program(List.of(), List.of("sh"), Map.of(), ""),
+                new ContainerSpec.User(70_000, 70_000, List.of()),
                 "none",
                 List.of(),
-                ResourceLimits.NONE,
+                ContainerSpec.Allocation.NONE,
                 Map.of(),
-                List.of(),
-                false,
-                "",
-                MemoryRules.DEFAULT);
+                false);
     }
 
     @Test

@@ -18,8 +18,10 @@ import javax.net.ssl.SSLSession;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.MutualTls;
 import org.carrel.cluster.trust.Role;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.config.ClusterSettings;
@@ -142,14 +144,10 @@ public final class MemberMain {
                 InstantSource.system().instant(),
                 new Capacity(new Resources(4000, 8L << 30), 10, 2),
                 Resources.NONE,
-                0,
-                0,
-                0,
+                Optional.empty(),
+                SessionCounts.NONE,
                 false,
-                1,
-                1,
-                2,
-                0.5,
+                new MachineReading(1, 1, 2, 0.5),
                 "none",
                 Metadata.NONE,
                 List.of());

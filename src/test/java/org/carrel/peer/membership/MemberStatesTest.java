@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
@@ -69,14 +72,10 @@ class MemberStatesTest {
                 NOON,
                 new Capacity(new Resources(4000, 8L << 30), 40, 2),
                 Resources.NONE,
-                0,
-                0,
-                0,
+                Optional.empty(),
+                SessionCounts.NONE,
                 false,
-                0,
-                0,
-                8L << 30,
-                0,
+                new MachineReading(0, 0, 8L << 30, 0),
                 "",
                 new Metadata(Map.of()),
                 List.of());

@@ -10,9 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.carrel.cluster.view.Guest;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode.Hint;
 import org.carrel.cluster.view.OtherNode.SessionHint;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
@@ -35,20 +37,17 @@ import org.junit.jupiter.api.Test;
 class NodeGossipTest {
     private static final Instant NOW = Instant.parse("2026-11-22T08:00:00Z");
     private static final NodeName N2 = new NodeName("n2");
+    private static final MachineReading MACHINE = new MachineReading(12.5, 1L << 30, 8L << 30, 0.75);
     private static final NodeFacts FACTS = new NodeFacts(
             N2,
             "0.2.0 (1a2b3c4d)",
             NOW,
             new Capacity(new Resources(4000, 8L << 30), 40, 2),
             new Resources(500, 1L << 30),
-            3,
-            1,
-            2,
+            Optional.empty(),
+            new SessionCounts(3, 1, 2, 0),
             true,
-            12.5,
-            1L << 30,
-            8L << 30,
-            0.75,
+            MACHINE,
             "each user has a uid",
             new Metadata(Map.of("service.nginx", "on")),
             List.of(new Guest("eve", 30, 3L << 24, NOW, true, Optional.of("~/thesis"))));
@@ -133,26 +132,20 @@ class NodeGossipTest {
                 NOW,
                 FACTS.capacity().withOvercommit(true),
                 new Resources(mib, (long) mib << 20),
-                3,
-                0,
-                0,
+                Optional.of(overcommit),
+                new SessionCounts(3, 0, 0, 1),
                 false,
-                0,
-                0,
-                8L << 30,
-                0,
+                new MachineReading(0, 0, 8L << 30, 0),
                 "",
                 Metadata.NONE,
-                List.of(),
-                1,
-                Optional.of(overcommit));
+                List.of());
     }
 
     @Test
     void a_stable_load_is_republished_only_periodically() {
         NodeGossip gossip = new NodeGossip();
         String first = load(gossip, FACTS, 1);
-        NodeFacts alike = measured(14.5, FACTS.memoryUsedBytes() + (8 << 20), 0.8);
+        NodeFacts alike = measured(14.5, MACHINE.memoryUsedBytes() + (8 << 20), 0.8);
         for (int beat = 2; beat <= 1 + NodeGossip.MAX_SKIPPED_HEARTBEATS; beat++)
             assertThat(load(gossip, alike, beat)).isEqualTo(first);
         assertThat(load(gossip, alike, 2 + NodeGossip.MAX_SKIPPED_HEARTBEATS)).isNotEqualTo(first);
@@ -161,12 +154,12 @@ class NodeGossipTest {
     @Test
     void a_changed_load_is_published_immediately() {
         List<NodeFacts> changed = List.of(
-                measured(40, FACTS.memoryUsedBytes(), FACTS.load1()),
-                measured(FACTS.cpuPercent(), 4L << 30, FACTS.load1()),
-                measured(FACTS.cpuPercent(), FACTS.memoryUsedBytes(), 2),
-                counted(2000, FACTS.sessions(), FACTS.starting(), FACTS.queued(), true),
-                counted(500, 4, FACTS.starting(), FACTS.queued(), true),
-                counted(500, 3, 2, FACTS.queued(), true),
+                measured(40, MACHINE.memoryUsedBytes(), MACHINE.load1()),
+                measured(MACHINE.cpuPercent(), 4L << 30, MACHINE.load1()),
+                measured(MACHINE.cpuPercent(), MACHINE.memoryUsedBytes(), 2),
+                counted(2000, 3, 1, 2, true),
+                counted(500, 4, 1, 2, true),
+                counted(500, 3, 2, 2, true),
                 counted(500, 3, 1, 3, true),
                 counted(500, 3, 1, 2, false));
         for (NodeFacts facts : changed) {
@@ -184,36 +177,25 @@ class NodeGossipTest {
     }
 
     private static NodeFacts measured(double cpuPercent, long memoryUsedBytes, double load1) {
-        return facts(FACTS.committed().cpuMillis(), 3, 1, 2, true, cpuPercent, memoryUsedBytes, load1);
+        MachineReading machine = new MachineReading(cpuPercent, memoryUsedBytes, MACHINE.memoryTotalBytes(), load1);
+        return facts(FACTS.committed().cpuMillis(), FACTS.sessions(), true, machine);
     }
 
     private static NodeFacts counted(int cpuMillis, int sessions, int starting, int queued, boolean draining) {
-        return facts(cpuMillis, sessions, starting, queued, draining, FACTS.cpuPercent(), 1L << 30, FACTS.load1());
+        return facts(cpuMillis, new SessionCounts(sessions, starting, queued, 0), draining, MACHINE);
     }
 
-    private static NodeFacts facts(
-            int cpuMillis,
-            int sessions,
-            int starting,
-            int queued,
-            boolean draining,
-            double cpuPercent,
-            long memoryUsedBytes,
-            double load1) {
+    private static NodeFacts facts(int cpuMillis, SessionCounts sessions, boolean draining, MachineReading machine) {
         return new NodeFacts(
                 N2,
                 FACTS.version(),
                 NOW,
                 FACTS.capacity(),
                 new Resources(cpuMillis, 1L << 30),
+                Optional.empty(),
                 sessions,
-                starting,
-                queued,
                 draining,
-                cpuPercent,
-                memoryUsedBytes,
-                FACTS.memoryTotalBytes(),
-                load1,
+                machine,
                 FACTS.isolation(),
                 FACTS.metadata(),
                 List.of());

@@ -492,23 +492,8 @@ class RemoteSessionCallsTest {
                         FakeAgent.NOW)));
     }
 
-    private static final NodeFacts FACTS = new NodeFacts(
-            new NodeName("there"),
-            "test",
-            FakeAgent.NOW,
-            new Capacity(Resources.NONE, 0, 1),
-            Resources.NONE,
-            0,
-            0,
-            0,
-            false,
-            0,
-            0,
-            0,
-            0,
-            "",
-            Metadata.NONE,
-            List.of());
+    private static final NodeFacts FACTS =
+            NodeFacts.empty(new NodeName("there"), "test", FakeAgent.NOW, new Capacity(Resources.NONE, 0, 1));
 
     @Test
     void the_peer_server_rejects_malformed_calls_and_keeps_serving() throws Exception {

@@ -80,7 +80,7 @@ class UseMeterTest {
         assertThat(agent.current().session(next).orElseThrow().state().word()).isEqualTo("reserved");
         swap.isSlow = false;
         AgentFixture.await(agent, next, "ready");
-        assertThat(facts().asleep()).isOne();
+        assertThat(facts().sessions().asleep()).isOne();
     }
 
     @Test

@@ -105,7 +105,7 @@ class WarmSessionSupervisorTest {
             assertThat(before).contains(ada.id());
             assertThat(ada.key()).isEqualTo(AgentFixture.key("ada", "desk"));
             assertThat(awaitWarm(agent, 2)).doesNotContain(ada.id());
-            assertThat(agent.current().nodes().getFirst().sessions())
+            assertThat(agent.current().nodes().getFirst().sessions().inUse())
                     .as("in use")
                     .isEqualTo(1);
         }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.cluster.view.Guest;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
@@ -51,14 +53,10 @@ class DirectSignInLocatorTest {
                 Instant.EPOCH,
                 new Capacity(Resources.NONE, 1, 1),
                 Resources.NONE,
-                0,
-                0,
-                0,
+                Optional.empty(),
+                SessionCounts.NONE,
                 false,
-                0,
-                0,
-                0,
-                0,
+                MachineReading.NONE,
                 "",
                 Metadata.NONE,
                 List.of(guest));

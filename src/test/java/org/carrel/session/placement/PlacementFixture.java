@@ -20,8 +20,10 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.JoinWait;
 import org.carrel.cluster.WaitingNodes;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.config.catalog.AppCatalog;
@@ -225,14 +227,10 @@ final class PlacementFixture implements AutoCloseable {
                     Instant.EPOCH,
                     capacity,
                     state.committed(),
-                    state.live(),
-                    state.starting(),
-                    state.queued(),
+                    Optional.empty(),
+                    new SessionCounts(state.live(), state.starting(), state.queued(), 0),
                     state.draining(),
-                    0,
-                    0,
-                    0,
-                    0,
+                    MachineReading.NONE,
                     "",
                     metadata,
                     List.of());

@@ -19,7 +19,6 @@ import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
-import org.carrel.domain.node.Metadata;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,23 +43,7 @@ class NodeTimelineTest {
     }
 
     private static OtherNode other(String name, OtherNode.State state, Instant since, String version) {
-        NodeFacts facts = new NodeFacts(
-                new NodeName(name),
-                version,
-                since,
-                new Capacity(Resources.NONE, 4, 1),
-                Resources.NONE,
-                0,
-                0,
-                0,
-                false,
-                0,
-                0,
-                0,
-                0,
-                "",
-                Metadata.NONE,
-                List.of());
+        NodeFacts facts = NodeFacts.empty(new NodeName(name), version, since, new Capacity(Resources.NONE, 4, 1));
         return new OtherNode(
                 new NodeId("0000000000000001"),
                 new NodeName(name),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.feature.compat.picluster.PiClusterNodes.NodeEntry;
 
@@ -24,8 +25,10 @@ public enum PiClusterResponseFormat {
             double ram,
             @JsonProperty("load_averages") List<Double> loadAverages) {
         static Load of(NodeFacts facts) {
-            double ram = facts.memoryTotalBytes() == 0 ? 0 : 100.0 * facts.memoryUsedBytes() / facts.memoryTotalBytes();
-            return new Load(rounded(facts.cpuPercent()), rounded(ram), List.of(facts.load1()));
+            MachineReading machine = facts.machine();
+            long totalBytes = machine.memoryTotalBytes();
+            double ram = totalBytes == 0 ? 0 : 100.0 * machine.memoryUsedBytes() / totalBytes;
+            return new Load(rounded(machine.cpuPercent()), rounded(ram), List.of(machine.load1()));
         }
     }
 
@@ -42,17 +45,18 @@ public enum PiClusterResponseFormat {
             double loadavg15) {
         static OriginalLoad of(NodeEntry node) {
             NodeFacts facts = node.facts();
+            MachineReading machine = facts.machine();
             // Report at least one core, because the original scripts divide by this number.
             int cores = Math.max(1, Math.ceilDiv(facts.capacity().total().cpuMillis(), 1000));
             // Nodes exchange only the one-minute load average.
-            double load = facts.load1();
+            double load = machine.load1();
             return new OriginalLoad(
                     node.ip(),
                     facts.name().value(),
                     cores,
-                    (facts.memoryTotalBytes() - facts.memoryUsedBytes()) / MIB,
-                    facts.memoryTotalBytes() / MIB,
-                    facts.cpuPercent() / 100,
+                    (machine.memoryTotalBytes() - machine.memoryUsedBytes()) / MIB,
+                    machine.memoryTotalBytes() / MIB,
+                    machine.cpuPercent() / 100,
                     load,
                     load,
                     load);

@@ -12,50 +12,57 @@ import org.carrel.domain.user.UserId;
 /// default.
 /// @param pool the pool's name, in the format that `SlotToken` requires
 /// @param purpose the value of each machine's `Purpose` tag
-/// @param region the region, such as `eu-west-1`, or empty to take it from the environment
-/// @param image the image ID, such as `ami-0abc`
-/// @param type the instance type, such as `t3.large`
-/// @param key the name of the SSH key pair
-/// @param groups the IDs of the security groups
-/// @param profile the name of the instance profile, which defines the machine's permissions at the provider
-/// @param subnet the subnet ID
 /// @param userData the template for the first boot's user data, with the placeholders `{pool}`, `{slot}`,
 ///     `{generation}`, `{token}`, `{key}`, `{web}` and `{agent}`
 /// @param orderKey the value for `{key}`: the public key with which the agent verifies managers' commands
 /// @param tags additional tags
-/// @param isSpot whether to launch spot instances, which are cheaper but can be reclaimed with two minutes' notice
-/// @param web the port of the web server
-/// @param agent the port of the agent, or empty if the machines have no agent
 /// @param inherits whether users keep the machines that the legacy pool service launched
-/// @param endpoint the URL of another provider with a compatible API
 public record MachineTemplate(
         String pool,
         String purpose,
-        String region,
-        String image,
-        String type,
-        String key,
-        List<String> groups,
-        String profile,
-        String subnet,
+        Provider provider,
+        Instance instance,
+        Access access,
         String userData,
         String orderKey,
         Map<String, String> tags,
-        boolean isSpot,
-        int web,
-        Optional<Integer> agent,
-        boolean inherits,
-        Optional<String> endpoint) {
+        Ports ports,
+        boolean inherits) {
+    /// @param region the region, such as `eu-west-1`, or empty to take it from the environment
+    /// @param endpoint the URL of another provider with a compatible API
+    public record Provider(String region, Optional<String> endpoint) {}
+
+    /// @param image the image ID, such as `ami-0abc`
+    /// @param type the instance type, such as `t3.large`
+    /// @param isSpot whether to launch spot instances, which are cheaper but can be reclaimed with two minutes' notice
+    public record Instance(String image, String type, boolean isSpot) {
+        public Instance {
+            require(!image.isEmpty() && !type.isEmpty(), "a machine requires an image and an instance type");
+        }
+    }
+
+    /// @param key the name of the SSH key pair
+    /// @param groups the IDs of the security groups
+    /// @param profile the name of the instance profile, which defines the machine's permissions at the provider
+    /// @param subnet the subnet ID
+    public record Access(String key, List<String> groups, String profile, String subnet) {
+        public static final Access DEFAULT = new Access("", List.of(), "", "");
+
+        public Access {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    /// @param web the port of the web server
+    /// @param agent the port of the agent, or empty if the machines have no agent
+    public record Ports(int web, Optional<Integer> agent) {}
+
     public MachineTemplate {
-        groups = List.copyOf(groups);
         tags = Map.copyOf(tags);
-        require(!image.isEmpty() && !type.isEmpty(), "a machine requires an image and an instance type");
     }
 
     public MachineTemplate withOrderKey(String key) {
-        return new MachineTemplate(
-                pool, purpose, region, image, type, this.key, groups, profile, subnet, userData, key, tags, isSpot, web,
-                agent, inherits, endpoint);
+        return new MachineTemplate(pool, purpose, provider, instance, access, userData, key, tags, ports, inherits);
     }
 
     /// Returns the user data script for a machine's first boot.
@@ -68,8 +75,8 @@ public record MachineTemplate(
                 .replace("{generation}", token.generation().toString())
                 .replace("{token}", token.text())
                 .replace("{key}", orderKey)
-                .replace("{web}", Integer.toString(web))
-                .replace("{agent}", agent.map(String::valueOf).orElse(""));
+                .replace("{web}", Integer.toString(ports.web()))
+                .replace("{agent}", ports.agent().map(String::valueOf).orElse(""));
         if (bound.isEmpty()) return script;
         // Include the user, so that the token cannot be reused for another user. Shells and cloud-init treat the line
         // as a comment.

@@ -95,21 +95,21 @@ public final class PoolReader {
         MachineTemplate rental = new MachineTemplate(
                 name,
                 section.find(PoolKeys.PURPOSE).orElse(name),
-                section.find(PoolKeys.REGION).orElse(""),
-                section.find(PoolKeys.IMAGE).orElse("?"),
-                section.find(PoolKeys.TYPE).orElse("?"),
-                section.find(PoolKeys.KEY).orElse(""),
-                section.get(PoolKeys.SECURITY_GROUPS),
-                section.find(PoolKeys.PROFILE).orElse(""),
-                section.find(PoolKeys.SUBNET).orElse(""),
+                new MachineTemplate.Provider(section.find(PoolKeys.REGION).orElse(""), section.find(PoolKeys.ENDPOINT)),
+                new MachineTemplate.Instance(
+                        section.find(PoolKeys.IMAGE).orElse("?"),
+                        section.find(PoolKeys.TYPE).orElse("?"),
+                        section.get(PoolKeys.SPOT)),
+                new MachineTemplate.Access(
+                        section.find(PoolKeys.KEY).orElse(""),
+                        section.get(PoolKeys.SECURITY_GROUPS),
+                        section.find(PoolKeys.PROFILE).orElse(""),
+                        section.find(PoolKeys.SUBNET).orElse("")),
                 userData,
                 "",
                 tags(section),
-                section.get(PoolKeys.SPOT),
-                section.get(PoolKeys.WEB),
-                agent,
-                section.get(PoolKeys.INHERIT),
-                section.find(PoolKeys.ENDPOINT));
+                new MachineTemplate.Ports(section.get(PoolKeys.WEB), agent),
+                section.get(PoolKeys.INHERIT));
         PoolRules.Cost cost = cost(section.sectionOrEmpty(PoolKeys.COST));
         IdlePolicy idle = idle(section);
         List<ExpectedUsers> calendar = CalendarReader.read(section);

@@ -50,12 +50,12 @@ final class PoolsSection extends SettingsSection<List<PoolSettings>> {
     }
 
     private static String describe(PoolSettings pool) {
-        String readiness = pool.rental().agent().isPresent()
+        String readiness = pool.rental().ports().agent().isPresent()
                 ? "at least " + pool.rules().minFree() + " kept ready for new users"
                 : "launched on demand";
         return "pool " + pool.name() + ": up to "
                 + SettingsCheck.pluralize(pool.rules().max(), "machine") + " on EC2 ("
-                + pool.rental().type() + ", " + pool.rental().image() + "), " + readiness;
+                + pool.rental().instance().type() + ", " + pool.rental().instance().image() + "), " + readiness;
     }
 
     @Override
@@ -89,21 +89,14 @@ final class PoolsSection extends SettingsSection<List<PoolSettings>> {
         MachineTemplate rental = new MachineTemplate(
                 rules.name(),
                 "RStudio",
-                "",
-                "demo",
-                "demo",
-                "",
-                List.of(),
-                "",
-                "",
+                new MachineTemplate.Provider("", Optional.empty()),
+                new MachineTemplate.Instance("demo", "demo", false),
+                MachineTemplate.Access.DEFAULT,
                 "",
                 "",
                 Map.of(),
-                false,
-                0,
-                Optional.empty(),
-                false,
-                Optional.empty());
+                new MachineTemplate.Ports(0, Optional.empty()),
+                false);
         return new PoolSettings(rules, rental, true);
     }
 }

@@ -69,13 +69,13 @@ final class BuildJobMonitor {
                 stopCheck.run();
                 if (time.instant().isAfter(context.deadline()))
                     throw limitExceeded(
-                            "the build timeout of " + rules.buildTimeout().toSeconds() + " s", "build-timeout");
+                            "the build timeout of " + rules.builds().timeout().toSeconds() + " s", "build-timeout");
                 if (disk.getUsableSpace() < floor)
                     throw new PublishRefusal(
                             507,
                             description + " was stopped because the server's disk is full; contact an administrator");
                 if (polls % MEMORY_CHECK_INTERVAL.dividedBy(POLL_INTERVAL) == 0
-                        && job.usage().pssBytes() > rules.buildMemoryBytes()) throw memoryLimitExceeded();
+                        && job.usage().pssBytes() > rules.builds().memoryBytes()) throw memoryLimitExceeded();
                 Thread.sleep(POLL_INTERVAL);
             }
             read(output);
@@ -116,7 +116,7 @@ final class BuildJobMonitor {
     }
 
     private PublishRefusal memoryLimitExceeded() {
-        return limitExceeded("the " + (rules.buildMemoryBytes() >> 20) + " MiB memory limit", "build-memory");
+        return limitExceeded("the " + (rules.builds().memoryBytes() >> 20) + " MiB memory limit", "build-memory");
     }
 
     private PublishRefusal limitExceeded(String bound, String setting) {

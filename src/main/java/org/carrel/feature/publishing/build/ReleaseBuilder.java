@@ -96,13 +96,13 @@ record ReleaseBuilder(
         PublishingRules rules = jobRunner.rules();
         return switch (tool.tool()) {
             case R -> {
-                RRepositories repositories = new RRepositories(rules.cran(), system.codename());
+                RRepositories repositories = new RRepositories(rules.builds().cran(), system.codename());
                 RLock lock = RLock.read(manifest, jobRunner.filesOf(bundle), repositories);
                 yield new RPackageResolver(lock, new RJobs(tool, jobRunner), builtFor, jobRunner.log())
                         .provide(extraPackages);
             }
             case PYTHON ->
-                new PythonPackages(PythonLibrary.of(tool), jobRunner, builtFor, rules.pypi())
+                new PythonPackages(PythonLibrary.of(tool), jobRunner, builtFor, rules.builds().pypi())
                         .provide(bundle, manifest.requirements(), extraPackages);
             case QUARTO -> List.of();
         };

@@ -15,7 +15,7 @@ public record SessionMemory(long reservedBytes, long limitBytes) {
     /// cannot overcommit a node further than the administrator did.
     /// @param chosenLimit 0 for the default. It is capped, because the administrator may have lowered the maximum
     public static SessionMemory of(PublishingRules rules, long chosenLimit) {
-        long reserved = rules.demand().memoryBytes();
+        long reserved = rules.sessions().demand().memoryBytes();
         long defaultLimit = defaultLimit(rules);
         if (chosenLimit == 0) return new SessionMemory(reserved, defaultLimit);
         long limit = Math.min(chosenLimit, maxLimit(rules).orElse(MAX_BYTES));
@@ -25,11 +25,12 @@ public record SessionMemory(long reservedBytes, long limitBytes) {
 
     /// Returns the limit of an app whose owners have not set one, or 0 for no limit.
     public static long defaultLimit(PublishingRules rules) {
-        return rules.memoryLimit().orElse(rules.demand().memoryBytes());
+        return rules.sessions().memoryLimit().orElse(rules.sessions().demand().memoryBytes());
     }
 
     /// Returns the highest limit that an owner can set, or empty if sessions are unlimited by default.
     public static Optional<Long> maxLimit(PublishingRules rules) {
-        return Optional.of(rules.maxMemory().orElse(defaultLimit(rules))).filter(it -> it > 0);
+        return Optional.of(rules.sessions().maxMemory().orElse(defaultLimit(rules)))
+                .filter(it -> it > 0);
     }
 }

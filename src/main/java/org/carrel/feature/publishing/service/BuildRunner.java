@@ -203,14 +203,14 @@ public final class BuildRunner implements AutoCloseable {
     }
 
     private BuildContext context(Digest bundle, Map<String, SecretValue> secrets, BuildLog buildLog) {
-        Instant deadline = parts.time().instant().plus(parts.rules().buildTimeout());
+        Instant deadline = parts.time().instant().plus(parts.rules().builds().timeout());
         return new BuildContext(bundle, secrets, deadline, parts.files(), buildLog);
     }
 
     private Release withPermit(Semaphore permits, BuildContext context, Work work)
             throws PublishRefusal, IOException, InterruptedException {
         if (permits.availablePermits() == 0) context.log().info("Waiting for other builds on this server to finish.");
-        if (!permits.tryAcquire(parts.rules().buildTimeout().toMillis(), TimeUnit.MILLISECONDS))
+        if (!permits.tryAcquire(parts.rules().builds().timeout().toMillis(), TimeUnit.MILLISECONDS))
             throw new PublishRefusal(
                     503,
                     Message.of(

@@ -174,7 +174,7 @@ public final class Deployments implements AutoCloseable {
     private boolean shouldGiveUp(Deployment deployment, NodeName builder, boolean isClient) {
         Instant now = parts.time().instant();
         Instant since = unresponsiveSince.computeIfAbsent(deployment.id(), _ -> now);
-        return now.isAfter(deployment.at().plus(parts.rules().buildTimeout()).plus(EXTRA_TIME))
+        return now.isAfter(deployment.at().plus(parts.rules().builds().timeout()).plus(EXTRA_TIME))
                 || isClient && (others().isUnreachable(builder) || now.isAfter(since.plus(BUILDER_TIMEOUT)));
     }
 

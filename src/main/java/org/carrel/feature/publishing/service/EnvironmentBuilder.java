@@ -78,7 +78,7 @@ public final class EnvironmentBuilder implements PackageBuilder {
                     .map(EnvironmentBuilder::progressOf)
                     .orElseGet(() -> failure("Carrel was restarted on server " + job.node()));
         } catch (IOException unreachable) {
-            Instant deadline = job.startedAt().plus(parts.rules().buildTimeout());
+            Instant deadline = job.startedAt().plus(parts.rules().builds().timeout());
             if (parts.others().isUnreachable(job.node())
                     || parts.time().instant().isAfter(deadline))
                 return failure("the server " + job.node() + " stopped responding");

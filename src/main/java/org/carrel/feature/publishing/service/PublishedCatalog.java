@@ -175,11 +175,11 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         Path directory = parts.files().app(release);
         Toolchain.Command command =
                 parts.toolchain().command(release, directory, parts.files().library(release));
-        Resources defaultDemand = parts.rules().demand();
+        Resources defaultDemand = parts.rules().sessions().demand();
         SessionMemory allowed = SessionMemory.of(parts.rules(), parts.details().memoryLimit(app.guid()));
         long memory = Math.min(allowed.reservedBytes(), command.memoryBytes().orElse(Long.MAX_VALUE));
         boolean runsCode = command.memoryBytes().isEmpty();
-        boolean guaranteesMemory = parts.rules().guaranteesMemory() || memory > defaultDemand.memoryBytes();
+        boolean guaranteesMemory = parts.rules().sessions().guaranteesMemory() || memory > defaultDemand.memoryBytes();
         Launching launching = Launching.ORDINARY
                 .with(new Guarantees(false, guaranteesMemory))
                 .with(new Hosting(hasStorage, wanted.workingCopy() && runsCode, wanted.wholeQuery()))
@@ -197,7 +197,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
                         new Resources(defaultDemand.cpuMillis(), memory),
                         app.audience(parts.pathMode()),
                         app.isPublic() ? IdlePolicy.WITH_VISITORS : IdlePolicy.DEFAULT,
-                        parts.rules().startTimeout())
+                        parts.rules().sessions().startTimeout())
                 .withLaunching(launching)
                 .with(wanted.storage() && !hasStorage ? Map.of(Hosting.DATA_DIRECTORY, ".") : Map.of());
     }

@@ -51,7 +51,7 @@ public final class PublishingReader {
                     + " concurrent visitors of each app. With `true`, only the global visitor limits apply.");
     private static final Setting<Long> MEMORY = PUBLISHING
             .declare("memory", size(SessionMemory.MIN_BYTES, SessionMemory.MAX_BYTES))
-            .byDefault(PublishingRules.DEFAULT.demand().memoryBytes())
+            .byDefault(PublishingRules.DEFAULT.sessions().demand().memoryBytes())
             .help("The memory guaranteed to each session of a published app. Without this setting, a node with"
                     + " `node.overcommit` [reserves what the session uses](apps.md#reserve-memory).");
     private static final Setting<Long> MEMORY_LIMIT = PUBLISHING
@@ -66,7 +66,7 @@ public final class PublishingReader {
                     + " app.");
     private static final Setting<Duration> START_TIMEOUT = PUBLISHING
             .declare("start-timeout", duration(Duration.ofSeconds(1), Duration.ofHours(1)))
-            .byDefault(PublishingRules.DEFAULT.startTimeout())
+            .byDefault(PublishingRules.DEFAULT.sessions().startTimeout())
             .help("How long Carrel waits for a new session to respond.");
     private static final Setting<Long> SIZE = PUBLISHING
             .declare("size", size(1L << 20, PublishingRules.MAX_SIZE_BYTES))
@@ -75,11 +75,11 @@ public final class PublishingReader {
                     + " unpacked. The same limit applies to each installed package.");
     private static final Setting<Duration> BUILD_TIMEOUT = PUBLISHING
             .declare("build-timeout", duration(Duration.ofSeconds(10), Duration.ofDays(1)))
-            .byDefault(PublishingRules.DEFAULT.buildTimeout())
+            .byDefault(PublishingRules.DEFAULT.builds().timeout())
             .help("The maximum time for installing the packages and rendering the documents of one app version.");
     private static final Setting<Long> BUILD_MEMORY = PUBLISHING
             .declare("build-memory", size(128L << 20, 1L << 50))
-            .byDefault(PublishingRules.DEFAULT.buildMemoryBytes())
+            .byDefault(PublishingRules.DEFAULT.builds().memoryBytes())
             .help("The memory limit for each build step, such as installing one package.");
     private static final Setting<String> CRAN = PUBLISHING
             .declare("cran", parsedBy(PublishingReader::repository))
@@ -138,16 +138,15 @@ public final class PublishingReader {
         PublishingRules rules = new PublishingRules(
                 publishers,
                 Optional.of(section.get(VISITORS)).filter(max -> max > 0).map(Visitors::new),
-                new Resources(PublishingRules.DEFAULT.demand().cpuMillis(), memory),
-                section.has(MEMORY),
-                limit,
-                maxMemory(section, limit.orElse(memory)),
-                section.get(START_TIMEOUT),
+                new PublishingRules.Sessions(
+                        new Resources(PublishingRules.DEFAULT.sessions().demand().cpuMillis(), memory),
+                        section.has(MEMORY),
+                        limit,
+                        maxMemory(section, limit.orElse(memory)),
+                        section.get(START_TIMEOUT)),
                 section.get(SIZE),
-                section.get(BUILD_TIMEOUT),
-                section.get(BUILD_MEMORY),
-                section.find(CRAN),
-                section.find(PYPI),
+                new PublishingRules.Builds(
+                        section.get(BUILD_TIMEOUT), section.get(BUILD_MEMORY), section.find(CRAN), section.find(PYPI)),
                 new ApiRules(section.get(MAX_PROCESSES), section.get(API_IDLE)),
                 section.get(CONTENT_KEYS));
         section.rejectUnknownKeys();

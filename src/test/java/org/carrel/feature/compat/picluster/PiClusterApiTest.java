@@ -14,8 +14,10 @@ import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.view.MachineReading;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.SessionCounts;
 import org.carrel.config.OutdatedSettings;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.machine.Capacity;
@@ -183,14 +185,10 @@ class PiClusterApiTest {
                 Instant.EPOCH,
                 new Capacity(Resources.NONE, 0, 1),
                 Resources.NONE,
-                0,
-                0,
-                0,
+                Optional.empty(),
+                SessionCounts.NONE,
                 false,
-                12.34,
-                1L << 30,
-                4L << 30,
-                0.75,
+                new MachineReading(12.34, 1L << 30, 4L << 30, 0.75),
                 "",
                 new Metadata(Map.of(works, "on")),
                 java.util.List.of());

@@ -72,11 +72,11 @@ class PoolEnvImporterTest {
         assertThat(rstudio.rules().max()).isEqualTo(6);
         assertThat(rstudio.rules().binding()).isEqualTo(Binding.AT_LAUNCH);
         assertThat(rstudio.rules().idle().after()).contains(Duration.ofHours(1));
-        assertThat(rstudio.rental().image()).isEqualTo("ami-0130bec6e5047f596");
+        assertThat(rstudio.rental().instance().image()).isEqualTo("ami-0130bec6e5047f596");
         assertThat(rstudio.rental().purpose()).isEqualTo("RStudio");
         assertThat(rstudio.rental().inherits()).isTrue();
-        assertThat(rstudio.rental().groups()).containsExactly("sg-1234aa12a123ab123");
-        assertThat(rstudio.rental().web()).isEqualTo(8788);
+        assertThat(rstudio.rental().access().groups()).containsExactly("sg-1234aa12a123ab123");
+        assertThat(rstudio.rental().ports().web()).isEqualTo(8788);
         assertThat(rstudio.rental().userData())
                 .contains("docker run", "XXXXXXX.dkr.ecr.eu-central-1.amazonaws.com/rstudio");
         assertThat(settings.of(CompatibilitySettings.SECTION).defaultUrl()).contains("http://www.example.org");

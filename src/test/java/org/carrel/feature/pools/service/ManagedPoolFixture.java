@@ -93,21 +93,16 @@ final class ManagedPoolFixture implements AutoCloseable {
         MachineTemplate rental = new MachineTemplate(
                 POOL,
                 "rstudio",
-                "eu-west-1",
-                image,
-                "t3.large",
-                "lab-key",
-                List.of("sg-1"),
-                "",
-                "",
+                new MachineTemplate.Provider("eu-west-1", Optional.of(ec2.endpoint().toString())),
+                new MachineTemplate.Instance(image, "t3.large", false),
+                new MachineTemplate.Access("lab-key", List.of("sg-1"), "", ""),
                 userData,
                 key.publicKey(),
                 Map.of("Project", "x"),
-                false,
-                ec2.webPort(),
-                rules.binding() == Binding.BY_CLAIM ? Optional.of(ec2.agentPort()) : Optional.empty(),
-                true,
-                Optional.of(ec2.endpoint().toString()));
+                new MachineTemplate.Ports(
+                        ec2.webPort(),
+                        rules.binding() == Binding.BY_CLAIM ? Optional.of(ec2.agentPort()) : Optional.empty()),
+                true);
         ManagedPools pools = new ManagedPools(
                 List.of(new ManagedPools.PoolDefinition(rules, "rstudio", "t3.large", new Ec2Engine(rental, time))),
                 key,

@@ -51,21 +51,14 @@ class PoolSettingsTest {
                 .isEqualTo(new MachineTemplate(
                         "lab",
                         "lab",
-                        "",
-                        "ami-0abc",
-                        "t3.large",
-                        "",
-                        List.of(),
-                        "",
-                        "",
+                        new MachineTemplate.Provider("", Optional.empty()),
+                        new MachineTemplate.Instance("ami-0abc", "t3.large", false),
+                        MachineTemplate.Access.DEFAULT,
                         "",
                         "",
                         Map.of(),
-                        false,
-                        8787,
-                        Optional.empty(),
-                        false,
-                        Optional.empty()));
+                        new MachineTemplate.Ports(8787, Optional.empty()),
+                        false));
     }
 
     @Test
@@ -123,21 +116,14 @@ class PoolSettingsTest {
                 .isEqualTo(new MachineTemplate(
                         "lab",
                         "rstudio",
-                        "eu-west-1",
-                        "ami-0abc",
-                        "t3.large",
-                        "lab-key",
-                        List.of("sg-1", "sg-2"),
-                        "lab-profile",
-                        "subnet-1",
+                        new MachineTemplate.Provider("eu-west-1", Optional.of("https://ec2.cloud.example")),
+                        new MachineTemplate.Instance("ami-0abc", "t3.large", true),
+                        new MachineTemplate.Access("lab-key", List.of("sg-1", "sg-2"), "lab-profile", "subnet-1"),
                         "inside {token} {key}",
                         "",
                         Map.of("Project", "x"),
-                        true,
-                        80,
-                        Optional.of(8786),
-                        true,
-                        Optional.of("https://ec2.cloud.example")));
+                        new MachineTemplate.Ports(80, Optional.of(8786)),
+                        true));
     }
 
     @Test

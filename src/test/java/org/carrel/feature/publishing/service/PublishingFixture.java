@@ -161,17 +161,7 @@ final class PublishingFixture implements AutoCloseable {
         return new PublishingRules(
                 it.publishers(),
                 it.visitors(),
-                it.demand(),
-                it.guaranteesMemory(),
-                it.memoryLimit(),
-                it.maxMemory(),
-                it.startTimeout(),
-                bytes,
-                it.buildTimeout(),
-                it.buildMemoryBytes(),
-                it.cran(),
-                it.pypi(),
-                it.apis(),
+                it.sessions(), bytes, it.builds(), it.apis(),
                 it.contentKeys());
     }
 

@@ -84,8 +84,9 @@ public final class Ec2Engine implements MachineEngine {
                 .authSchemeProvider(this::signing)
                 .overrideConfiguration(
                         it -> it.apiCallTimeout(CALL_TIMEOUT).retryStrategy(AwsRetryStrategy.doNotRetry()));
-        if (!template.region().isEmpty()) builder.region(Region.of(template.region()));
-        template.endpoint().map(URI::create).ifPresent(builder::endpointOverride);
+        MachineTemplate.Provider provider = template.provider();
+        if (!provider.region().isEmpty()) builder.region(Region.of(provider.region()));
+        provider.endpoint().map(URI::create).ifPresent(builder::endpointOverride);
         this.client = builder.build();
     }
 
@@ -227,11 +228,11 @@ public final class Ec2Engine implements MachineEngine {
                 .clientToken(token.text())
                 .minCount(1)
                 .maxCount(1)
-                .imageId(template.image())
-                .instanceType(template.type())
+                .imageId(template.instance().image())
+                .instanceType(template.instance().type())
                 // A surplus machine shuts itself down, and must still exist afterward.
                 .instanceInitiatedShutdownBehavior(
-                        template.isSpot() ? ShutdownBehavior.TERMINATE : ShutdownBehavior.STOP)
+                        template.instance().isSpot() ? ShutdownBehavior.TERMINATE : ShutdownBehavior.STOP)
                 // Require IMDSv2, because a forged request (SSRF) cannot include its token header.
                 .metadataOptions(it -> it.httpTokens(HttpTokensState.REQUIRED))
                 .tagSpecifications(tagged(ResourceType.INSTANCE, tags), tagged(ResourceType.VOLUME, tags));
@@ -242,11 +243,12 @@ public final class Ec2Engine implements MachineEngine {
         String userData = template.userData(token, bound);
         if (!userData.isEmpty())
             run.userData(Base64.getEncoder().encodeToString(userData.getBytes(StandardCharsets.UTF_8)));
-        if (!template.key().isEmpty()) run.keyName(template.key());
-        if (!template.groups().isEmpty()) run.securityGroupIds(template.groups());
-        if (!template.subnet().isEmpty()) run.subnetId(template.subnet());
-        if (!template.profile().isEmpty()) run.iamInstanceProfile(it -> it.name(template.profile()));
-        if (template.isSpot()) run.instanceMarketOptions(it -> it.marketType(MarketType.SPOT));
+        MachineTemplate.Access access = template.access();
+        if (!access.key().isEmpty()) run.keyName(access.key());
+        if (!access.groups().isEmpty()) run.securityGroupIds(access.groups());
+        if (!access.subnet().isEmpty()) run.subnetId(access.subnet());
+        if (!access.profile().isEmpty()) run.iamInstanceProfile(it -> it.name(access.profile()));
+        if (template.instance().isSpot()) run.instanceMarketOptions(it -> it.marketType(MarketType.SPOT));
         return run.build();
     }
 

@@ -66,7 +66,7 @@ final class Ec2Listing {
 
     /// Returns a fingerprint of the image, the instance type and the user data.
     private static String fingerprint(MachineTemplate template) {
-        String all = String.join("\n", template.image(), template.type(), template.userData());
+        String all = String.join("\n", template.instance().image(), template.instance().type(), template.userData());
         return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
@@ -87,7 +87,7 @@ final class Ec2Listing {
         Optional<Instant> readySince = time(tags.get(READY_TAG));
         readySince.ifPresent(at -> ready.put(token, text(at)));
         Optional<Instant> used = time(tags.get(USED_TAG));
-        Optional<InetSocketAddress> web = socketAddress(instance, template.web());
+        Optional<InetSocketAddress> web = socketAddress(instance, template.ports().web());
         tags.keySet().removeIf(key -> key.startsWith(TAG_PREFIX));
         MachineDetails rented = new MachineDetails(
                 instance.instanceId(),
@@ -99,7 +99,7 @@ final class Ec2Listing {
         return new Found(
                 rentedMachine,
                 rented,
-                template.agent().flatMap(port -> socketAddress(instance, port)),
+                template.ports().agent().flatMap(port -> socketAddress(instance, port)),
                 web,
                 readySince,
                 used);
@@ -124,7 +124,7 @@ final class Ec2Listing {
         return Optional.ofNullable(instance.privateIpAddress())
                 .filter(address -> !address.isEmpty())
                 .map(InetAddress::ofLiteral)
-                .filter(address -> Ec2Engine.isPlausible(address, template.endpoint()))
+                .filter(address -> Ec2Engine.isPlausible(address, template.provider().endpoint()))
                 .map(address -> new InetSocketAddress(address, port));
     }
 

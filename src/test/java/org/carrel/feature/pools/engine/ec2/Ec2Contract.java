@@ -44,21 +44,14 @@ abstract class Ec2Contract {
             return new MachineTemplate(
                     pool,
                     "rstudio",
-                    REGION,
-                    imageId,
-                    "t3.large",
-                    KEY,
-                    List.of(group),
-                    "",
-                    subnet,
+                    new MachineTemplate.Provider(REGION, Optional.of(endpoint)),
+                    new MachineTemplate.Instance(imageId, "t3.large", isSpot),
+                    new MachineTemplate.Access(KEY, List.of(group), "", subnet),
                     "#!/bin/sh\necho café {slot}",
                     "",
                     Map.of("Team", "R&D <été>"),
-                    isSpot,
-                    8787,
-                    Optional.of(8788),
-                    inherits,
-                    Optional.of(endpoint));
+                    new MachineTemplate.Ports(8787, Optional.of(8788)),
+                    inherits);
         }
     }
 
