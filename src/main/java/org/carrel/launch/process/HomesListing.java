@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.StoredCopy;
-import org.carrel.launch.root.FolderStorage;
+import org.carrel.launch.root.Directories;
 import org.carrel.launch.root.HomeLabels;
 import org.carrel.launch.root.HomesDirectory;
 import org.carrel.launch.root.ReplicaDirectory;
@@ -60,7 +60,7 @@ final class HomesListing {
 
     private List<String> readVersions() throws IOException {
         List<String> all = new ArrayList<>(List.of(version(homes), version(homes.resolve(HomeLabels.DIRECTORY))));
-        all.add(version(homes.resolve(FolderStorage.DIRECTORY)));
+        all.add(version(homes.resolve(Directories.FOLDERS)));
         for (StoredCopy copy : copies) {
             Path directory = homes.resolve(HomesDirectory.name(copy));
             all.add(version(directory));

@@ -4,6 +4,7 @@ import static org.carrel.domain.Require.require;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public record Directories(
         boolean hasPrivatePorts,
         boolean hasPrivateTmp,
         Optional<UidRange> extraUids) {
+    /// The name of the directory in `homes` that contains the writable group folders.
+    public static final String FOLDERS = ".folders";
+
     static final int MAX_RSERVERS = 64;
     private static final Path DEFAULT_ENGINE_SOCKET = Path.of("/var/run/docker.sock");
 
@@ -219,9 +223,27 @@ public record Directories(
         SessionDirectory.chmod(directory, separateUids ? 0711 : 0700);
     }
 
+    /// Checks that only root can modify the directory and its ancestors. Otherwise another user could plant a
+    /// symbolic link that root would follow.
+    /// @throws IllegalArgumentException with the name of the directory that other users can modify
+    static void requireOnlyRootWrites(Path directory) throws IOException {
+        Path path = directory.toRealPath();
+        while (path != null) {
+            int owner = (int) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+            int mode = (int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
+            boolean sticky = (mode & 01000) != 0;
+            require(
+                    owner == 0 && ((mode & 022) == 0 || sticky),
+                    path + " must be owned by root and writable only by root, because"
+                            + " the privileged starter keeps files in this directory; run `"
+                            + (owner == 0 ? "chmod 755 " : "chown root ") + path + "`, or use another directory");
+            path = path.getParent();
+        }
+    }
+
     /// Returns the parent of the writable group folders, which is shared between machines if the homes are.
     public Path writableFolders() {
-        return homes.resolve(FolderStorage.DIRECTORY);
+        return homes.resolve(FOLDERS);
     }
 
     /// Returns the state directory.

@@ -128,7 +128,7 @@ final class FolderFiles {
 
     /// Returns the start of a command that drops root's rights for those of such a member.
     static List<String> asMember(Path folder, FileOwner owner) throws IOException {
-        return Spawn.dropTo(owner.uid(), owner.gid(), "--groups=" + gidOf(folder));
+        return Setpriv.dropTo(owner.uid(), owner.gid(), "--groups=" + gidOf(folder));
     }
 
     static int gidOf(Path folder) throws IOException {

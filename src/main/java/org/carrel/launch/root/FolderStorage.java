@@ -29,8 +29,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// The public methods have a timeout. The other methods block while a file server hangs.
 public final class FolderStorage {
-    public static final String DIRECTORY = ".folders";
-
     private static final Logger log = LoggerFactory.getLogger(FolderStorage.class);
     private static final String RECORD_PREFIX = ".identity.";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -75,11 +73,11 @@ public final class FolderStorage {
     }
 
     Path directory(GroupFolder folder) {
-        return homes.resolve(DIRECTORY).resolve(folder.name());
+        return homes.resolve(Directories.FOLDERS).resolve(folder.name());
     }
 
     Path restrictedNotice(Owner owner) {
-        return homes.resolve(DIRECTORY).resolve(GroupFolder.restrictedNotice(owner));
+        return homes.resolve(Directories.FOLDERS).resolve(GroupFolder.restrictedNotice(owner));
     }
 
     /// Returns the directory that has the owner's files. A folder that arrives from a replica, a backup or another
@@ -109,7 +107,7 @@ public final class FolderStorage {
                 : Optional.empty();
     }
 
-    /// Returns the owners of the protected folders in `DIRECTORY`.
+    /// Returns the owners of the protected folders in `Directories.FOLDERS`.
     List<Owner> protectedOwners() throws IOException {
         List<Owner> owners = new ArrayList<>();
         for (Identity identity : all()) {

@@ -45,7 +45,7 @@ final class ForeignHomes {
         // A PAM module may mount the real home over this directory when the session opens.
         if (isSystemAccount && directories.pamService().isPresent()) return true;
         String groups = isSystemAccount ? "--init-groups" : "--clear-groups";
-        List<String> command = new ArrayList<>(Spawn.dropTo(user.uid(), user.gid(), groups));
+        List<String> command = new ArrayList<>(Setpriv.dropTo(user.uid(), user.gid(), groups));
         command.addAll(List.of("test", "-w", home.toString(), "-a", "-x", home.toString()));
         return ChildProgram.isolated(command).runAsIo(TIMEOUT).status() == 0;
     }

@@ -128,9 +128,9 @@ final class GroupDirectories {
     }
 
     private int gidOf(Path parent, GroupFolder folder) throws IOException {
-        Starter.requireOnlyRootWrites(parent.resolveSibling(""));
+        Directories.requireOnlyRootWrites(parent.resolveSibling(""));
         Files.createDirectories(parent, FileModes.PRIVATE_DIRECTORY);
-        Starter.requireOnlyRootWrites(parent);
+        Directories.requireOnlyRootWrites(parent);
         SessionDirectory.chmod(parent.toRealPath(), 0711);
         int gid = claimGid(Files.createDirectories(parent.resolve(".gids"), FileModes.PRIVATE_DIRECTORY), folder);
         // The lookup starts a process, so it is not repeated for each student of a class.

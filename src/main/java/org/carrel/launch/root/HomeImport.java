@@ -32,8 +32,6 @@ public final class HomeImport {
     /// The file in `.labels` that keeps two imports from using the same directory.
     private static final String LOCK = ".import-lock";
 
-    static final String PARTIAL = ".importing.";
-
     private final Path homes;
     private final HomesStorage storage;
     private final HomeLabels labels;
@@ -58,16 +56,16 @@ public final class HomeImport {
     /// Returns the names of the users whose import was killed or is still running.
     public static List<String> unfinished(Path homes) throws IOException {
         List<String> users = new ArrayList<>();
-        try (DirectoryStream<Path> partial = Files.newDirectoryStream(homes, PARTIAL + "*")) {
+        try (DirectoryStream<Path> partial = Files.newDirectoryStream(homes, HomesDirectory.IMPORTING + "*")) {
             for (Path directory : partial)
-                users.add(directory.getFileName().toString().substring(PARTIAL.length()));
+                users.add(directory.getFileName().toString().substring(HomesDirectory.IMPORTING.length()));
         }
         return users.stream().sorted().toList();
     }
 
     /// Refuses a home that has files, but lacks those of an interrupted import. It would otherwise look imported.
     public void requireNoLostImport(UserId user) throws IOException {
-        if (Files.exists(homes.resolve(PARTIAL + user)) && hasFiles(user))
+        if (Files.exists(homes.resolve(HomesDirectory.IMPORTING + user)) && hasFiles(user))
             throw new IOException("an earlier import was interrupted, and " + accounts.home(user) + " has received"
                     + " other files since then; stop the user's sessions, move these files away, and import again");
     }
@@ -83,7 +81,7 @@ public final class HomeImport {
         accounts.uids().read();
         FileOwner owner = accounts.of(user).owner();
         HomeLabel label = labels.read(user.value());
-        Path files = homes.resolve(PARTIAL + user);
+        Path files = homes.resolve(HomesDirectory.IMPORTING + user);
         labels.mark(LOCK, true);
         Path lock = homes.resolve(HomeLabels.DIRECTORY).resolve(LOCK);
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE);

@@ -3,16 +3,13 @@ package org.carrel.launch.root;
 import static org.carrel.domain.Require.require;
 
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.child.ChildProgram;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
 import org.carrel.launch.root.SystemAccounts.Account;
@@ -20,8 +17,6 @@ import org.carrel.launch.root.SystemAccounts.Account;
 /// Changes the owner of a user's files after the settings have given the user a system account. Until then, the files
 /// belong to a uid that Carrel assigned. The transfer requires root, and the user must have no running session.
 public final class HomeOwnershipTransfer {
-    private static final Duration CHOWN_TIMEOUT = Duration.ofDays(1);
-
     private final SessionAccounts accounts;
     private final Path homes;
 
@@ -69,29 +64,10 @@ public final class HomeOwnershipTransfer {
         // A replica of a home from another node is stored next to the homes.
         for (Path files : List.of(change.home(), homes.resolve(".replica." + change.user())))
             if (Files.isDirectory(files, LinkOption.NOFOLLOW_LINKS))
-                changeOwner(
+                Chown.changeOwner(
                         files,
                         new FileOwner(change.oldUid(), change.oldUid()),
                         new FileOwner(change.uid(), change.gid()));
         accounts.uids().retire(change.user());
-    }
-
-    /// Recursively changes the owner of files from `from` to `to`. A user may have linked to other users' files, so
-    /// the method skips files of other owners and does not follow symbolic links.
-    static void changeOwner(Path files, FileOwner from, FileOwner to) throws IOException, InterruptedException {
-        chown(files, from.uid() + ":" + from.gid(), to.uid() + ":" + to.gid());
-        // Files that were moved out of a group folder have another group.
-        chown(files, Integer.toString(from.uid()), Integer.toString(to.uid()));
-    }
-
-    private static void chown(Path files, String before, String account) throws IOException, InterruptedException {
-        List<String> command = List.of(
-                "chown", "--recursive", "--no-dereference", "-P", "--from=" + before, account, files.toString());
-        int status = ChildProgram.of(command)
-                .errors(Redirect.INHERIT)
-                .run(CHOWN_TIMEOUT)
-                .status();
-        if (status != 0)
-            throw new IOException("could not change the owner of some of the files in " + files + " to " + account);
     }
 }

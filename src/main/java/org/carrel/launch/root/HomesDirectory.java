@@ -57,6 +57,7 @@ public final class HomesDirectory implements StoredCopies {
 
     private static final String REPLICA = ".replica.";
     static final String ASIDE = ".aside.";
+    static final String IMPORTING = ".importing.";
     private static final int MAX_FOLDERS_WITH_ONE_NAME = 100;
     private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(2);
 
@@ -280,7 +281,7 @@ public final class HomesDirectory implements StoredCopies {
     /// Sets aside the files of an interrupted import as a redundant copy, because the source still has them. No
     /// later import would delete them once the home has left its user or this node.
     private void setAsidePartialImport(Owner user, HomeLabel home) throws IOException {
-        moveAside(user, homes.resolve(HomeImport.PARTIAL + user), HomeLabel.NONE, home.accountOnly());
+        moveAside(user, homes.resolve(IMPORTING + user), HomeLabel.NONE, home.accountOnly());
     }
 
     /// Returns whether a system account owns the files. Such files are also used outside Carrel, and the setting
@@ -363,7 +364,7 @@ public final class HomesDirectory implements StoredCopies {
         Path parent = home.resolveSibling("");
         if (parent.equals(homes) || Files.notExists(parent) || !folders.hasOwnMount(parent)) return homes;
         try {
-            Starter.requireOnlyRootWrites(parent);
+            Directories.requireOnlyRootWrites(parent);
         } catch (IllegalArgumentException unsafe) {
             throw new IOException(unsafe.getMessage(), unsafe);
         }
@@ -500,11 +501,11 @@ public final class HomesDirectory implements StoredCopies {
                     directory + " cannot be moved back into a home directory, because its status has changed");
         FileOwner before = owners.of(held.user());
         FileOwner after = owners.of(user);
-        if (!before.equals(after)) HomeOwnershipTransfer.changeOwner(directory, before, after);
+        if (!before.equals(after)) Chown.changeOwner(directory, before, after);
         // The uid of the files is retired if the name has passed to another account.
         for (int uid : UidLabels.uidsOf(labels, held.user()))
             if (uid != before.uid() && uid != after.uid())
-                HomeOwnershipTransfer.changeOwner(directory, new FileOwner(uid, uid), after);
+                Chown.changeOwner(directory, new FileOwner(uid, uid), after);
         after.chown(directory);
         return new Unsealed() {
             @Override

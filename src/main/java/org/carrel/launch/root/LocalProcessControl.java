@@ -162,7 +162,7 @@ public final class LocalProcessControl implements ProcessControl {
                 return leader;
             } catch (LaunchException | IOException | InterruptedException e) {
                 cgroups.remove(job.id());
-                sessionDirectory.deleteAllButLog(owner.uid(), removal);
+                sessionDirectory.deleteAllButLog(owner.uid(), removal::deleteContents);
                 sessionDirectory.delete();
                 ports.ifPresent(PrivatePorts::update);
                 throw e;
@@ -295,7 +295,7 @@ public final class LocalProcessControl implements ProcessControl {
     public void deleteAllButLog(SessionId id) throws IOException {
         cgroups.remove(id);
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
-        sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal);
+        sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal::deleteContents);
         ports.ifPresent(PrivatePorts::update);
     }
 
@@ -384,7 +384,7 @@ public final class LocalProcessControl implements ProcessControl {
         // Skip the cleanup if the session's directory now belongs to another user.
         if (sessionDirectory.uid().equals(OptionalInt.of(identity.uid())))
             StaleDirectoryCleaner.remove(
-                    sessionDirectory.tmp(), pathPrefix, apart ? Spawn.dropTo(identity.uid()) : List.of());
+                    sessionDirectory.tmp(), pathPrefix, apart ? Setpriv.dropTo(identity.uid()) : List.of());
     }
 
     @Override
@@ -469,7 +469,7 @@ public final class LocalProcessControl implements ProcessControl {
         if (!sessionDirectory.exists()) return;
         if (isRunning(id)) throw new IOException("session " + id + " is still running");
         cgroups.remove(id);
-        sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal);
+        sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal::deleteContents);
         ports.ifPresent(PrivatePorts::update);
         // A visitor's uid must not be reused while anything of the session remains.
         userFiles.release(new Visitor(id.value()));

@@ -178,8 +178,8 @@ public final class LocalUserFiles implements UserFiles {
         if (directories.accounts().isEmpty() || Files.notExists(directories.homes()))
             Directories.create(directories.homes(), uids.isPresent());
         if (uids.isPresent()) {
-            Starter.requireOnlyRootWrites(directories.homes());
-            Starter.requireOnlyRootWrites(uids.get().file().resolveSibling(""));
+            Directories.requireOnlyRootWrites(directories.homes());
+            Directories.requireOnlyRootWrites(uids.get().file().resolveSibling(""));
             uids.get().open();
             directory.sealAll();
             checkOwners();

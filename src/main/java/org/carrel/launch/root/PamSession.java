@@ -70,7 +70,7 @@ public record PamSession(String service, Account account) {
     Optional<String> tryOpen() throws IOException, InterruptedException {
         Optional<String> problem = problem(service);
         if (problem.isPresent()) return problem;
-        List<String> noOpCommand = new ArrayList<>(Spawn.dropTo(account.uid(), account.gid(), "--keep-groups"));
+        List<String> noOpCommand = new ArrayList<>(Setpriv.dropTo(account.uid(), account.gid(), "--keep-groups"));
         noOpCommand.addAll(List.of("/usr/bin/env", "-i", VARIABLES_PLACEHOLDER, "/bin/true"));
         ChildProgram.Result trial = ChildProgram.isolated(command(List.of()))
                 .named("the PAM session check")

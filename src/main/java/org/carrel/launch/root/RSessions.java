@@ -255,7 +255,7 @@ public final class RSessions {
     private List<String> runAs(Account account, Duration timeout, String script, String... arguments)
             throws IOException {
         List<String> command = new ArrayList<>();
-        if (separateUids) command.addAll(Spawn.dropTo(account.uid(), account.gid()));
+        if (separateUids) command.addAll(Setpriv.dropTo(account.uid(), account.gid()));
         command.addAll(List.of("/bin/sh", "-c", script, "carrel-look"));
         command.addAll(List.of(arguments));
         // The timeout prevents a hang if the user has replaced a file with a named pipe.

@@ -292,7 +292,7 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
         if (homes.isOfSystemAccount(user)) return new HomeContents(0, 0, "it belongs to a system account");
         Path home = existingHome(user);
         // The import runs in another process, so only its directory shows that the home is about to be filled.
-        if (Files.exists(home.resolveSibling(HomeImport.PARTIAL + user)))
+        if (Files.exists(home.resolveSibling(HomesDirectory.IMPORTING + user)))
             return new HomeContents(0, 0, "an import into it is running or was interrupted");
         Optional<String> mount = mountIn(home);
         if (mount.isPresent()) return new HomeContents(0, 0, mount.get() + " is a mount point");

@@ -109,7 +109,7 @@ public record SessionDirectory(Path directory, Path sockets) {
 
     /// Deletes the session's files, but keeps the log, the exit status and the record of the cgroup.
     /// @param uid the uid of the session's user
-    void deleteAllButLog(int uid, UserFileDeleter removal) throws IOException {
+    void deleteAllButLog(int uid, Deleter removal) throws IOException {
         if (!exists()) return;
         for (Path emptied : List.of(tmp(), sockets)) removal.deleteContents(emptied, uid);
         Files.deleteIfExists(sockets);
@@ -176,6 +176,11 @@ public record SessionDirectory(Path directory, Path sockets) {
             while (bytes.hasRemaining()) channel.write(bytes);
         }
         return file;
+    }
+
+    /// Empties a directory with the privileges of the session's user.
+    interface Deleter {
+        void deleteContents(Path directory, int uid) throws IOException;
     }
 
     /// The files from which the steps of `Spawn` read their commands.

@@ -28,7 +28,7 @@ public final class SlurmProcess {
 
     /// @param account the result of [SlurmAccounts#authorize]
     static Output runAs(Account account, SlurmCommand command) throws IOException, InterruptedException {
-        List<String> argv = new ArrayList<>(Spawn.dropTo(account.uid(), account.gid(), "--init-groups"));
+        List<String> argv = new ArrayList<>(Setpriv.dropTo(account.uid(), account.gid(), "--init-groups"));
         argv.addAll(command.argv(account.name()));
         Map<String, String> environment = new HashMap<>(command.environment());
         environment.putAll(

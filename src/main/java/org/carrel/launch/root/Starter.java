@@ -24,7 +24,6 @@ import java.util.function.BooleanSupplier;
 import jdk.net.ExtendedSocketOptions;
 import org.carrel.base.Loop;
 import org.carrel.base.Threads;
-import org.carrel.domain.Require;
 import org.carrel.launch.Cgroup;
 import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.LaunchException;
@@ -384,24 +383,6 @@ public final class Starter implements AutoCloseable {
             channel.close();
         } catch (IOException e) {
             log.warn("could not close a connection reason={}", e.toString());
-        }
-    }
-
-    /// Checks that only root can modify the directory and its ancestors. Otherwise another user could plant a
-    /// symbolic link that root would follow.
-    /// @throws IllegalArgumentException with the name of the directory that other users can modify
-    static void requireOnlyRootWrites(Path directory) throws IOException {
-        Path path = directory.toRealPath();
-        while (path != null) {
-            int owner = (int) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
-            int mode = (int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
-            boolean sticky = (mode & 01000) != 0;
-            Require.require(
-                    owner == 0 && ((mode & 022) == 0 || sticky),
-                    path + " must be owned by root and writable only by root, because"
-                            + " the privileged starter keeps files in this directory; run `"
-                            + (owner == 0 ? "chmod 755 " : "chown root ") + path + "`, or use another directory");
-            path = path.getParent();
         }
     }
 

@@ -100,7 +100,7 @@ public final class StarterCodeCopy {
         requireTrusted(Path.of(System.getProperty("java.home")));
         Path parent = Files.createDirectories(directory.resolveSibling(""), FileModes.PRIVATE_DIRECTORY)
                 .toRealPath();
-        Starter.requireOnlyRootWrites(parent);
+        Directories.requireOnlyRootWrites(parent);
         // The real path contains no link that another user could redirect.
         Path target = parent.resolve(directory.getFileName());
         if (target.toString().contains(":") || target.toString().contains("\n"))
@@ -127,7 +127,7 @@ public final class StarterCodeCopy {
     /// Checks that only root can change the JDK, which is too large to copy.
     public static void requireTrusted(Path jdk) throws IOException {
         try (Stream<Path> files = Files.walk(jdk)) {
-            for (Path file : files.filter(Files::exists).toList()) Starter.requireOnlyRootWrites(file);
+            for (Path file : files.filter(Files::exists).toList()) Directories.requireOnlyRootWrites(file);
         } catch (IllegalArgumentException e) {
             throw new IOException("a user other than root can change the JDK in " + jdk, e);
         }

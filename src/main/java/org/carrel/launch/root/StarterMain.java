@@ -61,11 +61,11 @@ public final class StarterMain {
         Path socket = path(configuration.socket());
         for (Path directory : new Path[] {directories.sessions(), directories.run()}) {
             Files.createDirectories(directory);
-            Starter.requireOnlyRootWrites(directory);
+            Directories.requireOnlyRootWrites(directory);
         }
-        Starter.requireOnlyRootWrites(socket.resolve("..").normalize());
+        Directories.requireOnlyRootWrites(socket.resolve("..").normalize());
         LocalProcessControl processControl = LocalProcessControl.ofRoot(
-                directories, gateway, Uids.forHomes(directories, uids), Cgroups.ofThisMachine());
+                directories, gateway, UidsOnDisk.uidsFor(directories, uids), Cgroups.ofThisMachine());
         Path lock = directories.sessions().resolveSibling("starts.lock");
         List<RserverSocketRelay> relays = new ArrayList<>();
         Path code = lock.resolveSibling("starter-code")

@@ -67,7 +67,7 @@ public final class StorageTrial {
 
     static Optional<Failure> runBlocking(Path directory) throws IOException {
         if (Files.notExists(directory)) return Optional.empty();
-        Starter.requireOnlyRootWrites(directory);
+        Directories.requireOnlyRootWrites(directory);
         Path scratch;
         try {
             scratch = Files.createTempDirectory(directory, ".trial.");
@@ -98,7 +98,7 @@ public final class StorageTrial {
         }
         // Root enters the directory, because its parents may still be closed to users.
         List<String> command = new ArrayList<>(List.of("/usr/bin/env", "--chdir=" + file.getParent()));
-        command.addAll(Spawn.dropTo(UID, UID, "--groups=" + GID));
+        command.addAll(Setpriv.dropTo(UID, UID, "--groups=" + GID));
         command.addAll(List.of("/bin/sh", "-c", ": >>" + file.getFileName()));
         int status = ChildProgram.isolated(command)
                 .named("writing to " + directory)

@@ -26,7 +26,7 @@ final class UidCleanup {
     static void remove(int uid) throws IOException {
         if (!Uids.isInCarrelRange(uid))
             throw new IOException("uid " + uid + " is not one of the uids that Carrel uses for sessions");
-        List<String> command = new ArrayList<>(Spawn.dropTo(uid));
+        List<String> command = new ArrayList<>(Setpriv.dropTo(uid));
         command.addAll(List.of("/bin/sh", "-c", REMOVE_SCRIPT, "carrel-traces", Integer.toString(uid)));
         int status = ChildProgram.isolated(command)
                 .named("removing the temporary files of uid " + uid)

@@ -111,12 +111,6 @@ public final class Uids {
         this.homes = homes;
     }
 
-    static Uids forHomes(Directories directories, Path file) {
-        Path state = directories.state();
-        Optional<Path> copy = file.equals(state.resolve(FILE)) ? Optional.empty() : Optional.of(state.resolve(COPY));
-        return new Uids(file, copy, new UidsOnDisk(directories, file));
-    }
-
     /// Gives every owner the same uid. An empty file would instead hand out the uids of the node's real users.
     static Uids forTrial(Path file, int uid) {
         return new Uids(file, Optional.empty(), Map::of, OptionalInt.of(uid));

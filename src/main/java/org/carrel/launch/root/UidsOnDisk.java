@@ -39,6 +39,14 @@ final class UidsOnDisk implements Uids.Homes {
         this.storage = new HomesStorage(directories);
     }
 
+    /// Returns the assignments in the file, which take the owners of the existing homes into account.
+    static Uids uidsFor(Directories directories, Path file) {
+        Path state = directories.state();
+        Optional<Path> copy =
+                file.equals(state.resolve(Uids.FILE)) ? Optional.empty() : Optional.of(state.resolve(Uids.COPY));
+        return new Uids(file, copy, new UidsOnDisk(directories, file));
+    }
+
     @Override
     public void verifyUidFile() throws IOException {
         if (uidFile.startsWith(homes)) storage.verify();

@@ -23,7 +23,7 @@ record UserFileDeleter(boolean separateUids) {
     void deleteContents(Path directory, int uid) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
         List<String> command = new ArrayList<>();
-        if (separateUids) command.addAll(Spawn.dropTo(uid));
+        if (separateUids) command.addAll(Setpriv.dropTo(uid));
         command.addAll(List.of(
                 "/bin/sh",
                 "-c",

@@ -83,7 +83,7 @@ final class UserProgram implements AutoCloseable {
 
     private static ChildProgram describe(OptionalInt uid, OptionalInt folderGid, List<String> program) {
         List<String> command = new ArrayList<>(List.of("nice", "-n", "10"));
-        if (uid.isPresent()) command.addAll(Spawn.dropTo(uid.getAsInt(), folderGid));
+        if (uid.isPresent()) command.addAll(Setpriv.dropTo(uid.getAsInt(), folderGid));
         command.addAll(program);
         return ChildProgram.isolated(command).named(nameOf(program)).variable("LC_ALL", "C.UTF-8");
     }

@@ -47,7 +47,7 @@ record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gat
                 attempt(session, () -> run(command(session, MAX_NAMES, NO_CONTENT), uid, names));
         }
         try {
-            session.deleteAllButLog(uid, deleter);
+            session.deleteAllButLog(uid, deleter::deleteContents);
         } finally {
             if (names.size() > 0) attempt(session, () -> save(session, names::writeTo));
         }

@@ -58,7 +58,7 @@ public final class WrongOwners {
         for (OwnedDirectory directory : wrong) {
             directory.lock();
             FileOwner owner = accounts.of(directory.user()).owner();
-            HomeOwnershipTransfer.changeOwner(directory.path(), new FileOwner(directory.uid(), directory.uid()), owner);
+            Chown.changeOwner(directory.path(), new FileOwner(directory.uid(), directory.uid()), owner);
             directory.unlock(owner);
         }
         return wrong.stream().map(OwnedDirectory::path).toList();

@@ -127,7 +127,7 @@ class HomeImportTest {
     private int createHome() throws Exception {
         LocalUserFiles files = new LocalUserFiles(
                 directories,
-                Optional.of(Uids.forHomes(directories, uidFile())),
+                Optional.of(UidsOnDisk.uidsFor(directories, uidFile())),
                 FileOwner.self(),
                 FileOwner.self().uid(),
                 new UserFileDeleter(true));

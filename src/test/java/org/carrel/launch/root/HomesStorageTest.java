@@ -608,7 +608,7 @@ class HomesStorageTest {
         Path uids = (directories.equals(local) ? local.state() : directories.homes()).resolve(Uids.FILE);
         LocalUserFiles files = new LocalUserFiles(
                 directories,
-                Optional.of(Uids.forHomes(directories, uids)),
+                Optional.of(UidsOnDisk.uidsFor(directories, uids)),
                 FileOwner.self(),
                 FileOwner.self().uid(),
                 new UserFileDeleter(true));

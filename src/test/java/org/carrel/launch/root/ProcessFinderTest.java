@@ -128,7 +128,7 @@ class ProcessFinderTest {
 
     private long startProcess() throws Exception {
         List<String> command = new ArrayList<>();
-        if (FileOwner.self().uid() == 0) command.addAll(Spawn.dropTo(uid(), uid()));
+        if (FileOwner.self().uid() == 0) command.addAll(Setpriv.dropTo(uid(), uid()));
         command.addAll(List.of("sleep", "600"));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put(ProcessSpec.MARKER, id.value());

@@ -30,7 +30,7 @@ public final class SlurmStarter implements SlurmRunner, AutoCloseable {
     /// Uses an ordinary account, as Carrel does. Slurm would hide nothing from root.
     @Override
     public Output run(SlurmCommand command) throws IOException, InterruptedException {
-        List<String> argv = new ArrayList<>(Spawn.dropTo(65_534));
+        List<String> argv = new ArrayList<>(Setpriv.dropTo(65_534));
         argv.addAll(command.argv("nobody"));
         return SlurmProcess.run(argv, "", command.environment(), 1 << 20);
     }

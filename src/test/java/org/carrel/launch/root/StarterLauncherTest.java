@@ -404,17 +404,17 @@ class StarterLauncherTest extends ProcessContract {
     @Test
     void a_directory_that_others_may_change_is_refused() throws Exception {
         Path open = Files.createDirectory(temporary.resolve("open"));
-        Starter.requireOnlyRootWrites(open);
+        Directories.requireOnlyRootWrites(open);
         SessionDirectory.chmod(open, 0777);
-        assertThatThrownBy(() -> Starter.requireOnlyRootWrites(open)).hasMessageContaining(open.toString());
+        assertThatThrownBy(() -> Directories.requireOnlyRootWrites(open)).hasMessageContaining(open.toString());
         SessionDirectory.chmod(open, 0755);
         new FileOwner(Uids.LAST, 0).chown(open);
-        assertThatThrownBy(() -> Starter.requireOnlyRootWrites(open)).hasMessageContaining(open.toString());
+        assertThatThrownBy(() -> Directories.requireOnlyRootWrites(open)).hasMessageContaining(open.toString());
         new FileOwner(0, 0).chown(open);
     }
 
     static String runAs(int uid, String script) throws Exception {
-        List<String> command = new java.util.ArrayList<>(Spawn.dropTo(uid));
+        List<String> command = new java.util.ArrayList<>(Setpriv.dropTo(uid));
         command.addAll(List.of("/bin/sh", "-c", script));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -43,7 +43,7 @@ class UnavailableUidFileTest {
     }
 
     private static LocalProcessControl open(Directories directories) throws Exception {
-        Uids uids = Uids.forHomes(directories, directories.homes().resolve("uids"));
+        Uids uids = UidsOnDisk.uidsFor(directories, directories.homes().resolve("uids"));
         return LocalProcessControl.ofRoot(directories, FileOwner.self(), uids, Cgroups.none());
     }
 

@@ -19,7 +19,7 @@ class UserProgramTest {
     /// A process that leads a new session has no controlling terminal.
     @Test
     void a_program_leaves_the_terminal_of_the_command_that_starts_it() throws Exception {
-        List<String> command = new ArrayList<>(Spawn.dropTo(NOBODY.getAsInt(), OptionalInt.empty(), true));
+        List<String> command = new ArrayList<>(Setpriv.dropTo(NOBODY.getAsInt(), OptionalInt.empty(), true));
         command.addAll(List.of("cut", "-d", " ", "-f", "1,6", "/proc/self/stat"));
         ChildProgram.Result pidAndSession = ChildProgram.isolated(command).run(Duration.ofSeconds(20));
         assertThat(pidAndSession.output()).matches("([0-9]+) \\1\n");
