@@ -58,25 +58,25 @@ public final class MailQueue implements Mailer, AlertSource, AutoCloseable {
         BULK
     }
 
-    /// Sends at most one email. A job runs again for each attempt, so it can check that the recipient still has access.
-    public interface Job {
+    /// Sends at most one email. Each attempt runs the task again, so it can check that the recipient still has access.
+    public interface Task {
         void run(Mailer server) throws IOException;
     }
 
     private final class Entry {
         final Priority priority;
         final Object key;
-        final Job job;
+        final Task task;
         final Instant deadline;
         final CompletableFuture<Optional<IOException>> outcome = new CompletableFuture<>();
         Instant due = Instant.MIN;
         Duration retryDelay = FIRST_RETRY_DELAY;
         IOException failure = new TemporaryMailException("too many other emails are waiting; try again later");
 
-        Entry(Priority priority, Object key, Job job, Instant deadline) {
+        Entry(Priority priority, Object key, Task task, Instant deadline) {
             this.key = key;
             this.priority = priority;
-            this.job = job;
+            this.task = task;
             this.deadline = deadline;
         }
 
@@ -134,10 +134,10 @@ public final class MailQueue implements Mailer, AlertSource, AutoCloseable {
         return entries != null && entries.remove(entry.key, entry);
     }
 
-    /// Runs the job in the background, and retries it for up to `MAX_AGE`.
-    /// @param key log fields that identify the email. The job is ignored if one with this key is waiting
-    public void submit(Priority priority, String key, Job job) {
-        add(new Entry(priority, key, job, time.instant().plus(MAX_AGE)));
+    /// Runs the task in the background, and retries it for up to `MAX_AGE`.
+    /// @param key log fields that identify the email. The task is ignored if one with this key is waiting
+    public void submit(Priority priority, String key, Task task) {
+        add(new Entry(priority, key, task, time.instant().plus(MAX_AGE)));
     }
 
     private synchronized void add(Entry entry) {
@@ -174,7 +174,7 @@ public final class MailQueue implements Mailer, AlertSource, AutoCloseable {
     /// @return false if the server needs a pause
     private boolean attempt(Entry entry) {
         try {
-            entry.job.run(mail -> {
+            entry.task.run(mail -> {
                 server.send(mail);
                 pace.recordSent(time.instant());
             });

@@ -54,9 +54,9 @@ public final class StarterClient implements ProcessControl {
     }
 
     @Override
-    public SessionLeader start(ProcessSpec job) throws LaunchException, InterruptedException {
+    public SessionLeader start(ProcessSpec spec) throws LaunchException, InterruptedException {
         return starter.launchStep(
-                        new Request.Start(job), Response.Started.class, "could not start the session's process")
+                        new Request.Start(spec), Response.Started.class, "could not start the session's process")
                 .identity();
     }
 

@@ -126,10 +126,10 @@ public final class StarterConnection {
     /// Returns the user who can get a first process or first files on this node through the request.
     private static Optional<Owner> uidClaimant(Request request) {
         return switch (request) {
-            case Request.Start it -> Optional.of(it.job().user());
+            case Request.Start it -> Optional.of(it.spec().user());
             case Request.CreateDirectories it -> Optional.of(it.home().user());
             case Request.AwaitHome it -> Optional.of(it.home().user());
-            case Request.RunWorker it -> Optional.of(it.job().user());
+            case Request.RunWorker it -> Optional.of(it.spec().user());
             case Request.ReceiveReplica it -> Optional.of(it.user());
             case Request.ReceiveHome it -> Optional.of(it.user());
             case Request.Unpack it -> Optional.of(it.user());

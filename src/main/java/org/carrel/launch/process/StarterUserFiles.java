@@ -91,8 +91,8 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
-    public boolean runWorker(FileWorkers.Job job, InputStream from, OutputStream to) throws IOException {
-        return StarterConnection.expect(exchangeStreams(new Request.RunWorker(job), from, to), Response.Changed.class)
+    public boolean runWorker(FileWorkers.Spec spec, InputStream from, OutputStream to) throws IOException {
+        return StarterConnection.expect(exchangeStreams(new Request.RunWorker(spec), from, to), Response.Changed.class)
                 .isChanged();
     }
 

@@ -24,7 +24,7 @@ import org.carrel.launch.storage.FolderCheck;
 /// The operations on sessions' processes and files. They run either directly in this JVM (`LocalProcessControl`) or
 /// through the privileged starter (`StarterClient`).
 public interface ProcessControl extends AutoCloseable {
-    SessionLeader start(ProcessSpec job) throws LaunchException, InterruptedException;
+    SessionLeader start(ProcessSpec spec) throws LaunchException, InterruptedException;
 
     /// Creates the directories for a container session; see `ContainerHost.createDirectories`.
     ContainerHost.RunAs createDirectories(SessionId id, HomeRequest home, Map<String, String> files)

@@ -62,7 +62,7 @@ public final class StarterMessages {
     /// A request for one operation of `ProcessControl`. Unless stated otherwise, the response on success is `Done`.
     public sealed interface Request {
         /// The response is `Started` or `Refused`.
-        record Start(ProcessSpec job) implements Request {}
+        record Start(ProcessSpec spec) implements Request {}
 
         record SendSignal(Signal signal, SessionLeader to) implements Request {}
 
@@ -138,7 +138,7 @@ public final class StarterMessages {
         record ReceiveBeside(Owner user, String folder, boolean isHandOver, long bytesPerSecond) implements Request {}
 
         /// Streams in both directions. The response `Changed` says whether a worker ran.
-        record RunWorker(FileWorkers.Job job) implements Request {}
+        record RunWorker(FileWorkers.Spec spec) implements Request {}
 
         record RestoreReplica(Owner user) implements Request {}
 

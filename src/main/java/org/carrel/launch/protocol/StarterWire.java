@@ -199,7 +199,7 @@ public final class StarterWire {
     public static byte[] encodeRequest(Request request) throws IOException {
         return bytes(out -> {
             switch (request) {
-                case Request.Start(var job) -> write(writeEnum(out, RequestType.START), job);
+                case Request.Start(var spec) -> write(writeEnum(out, RequestType.START), spec);
                 case Request.PrepareFolder(var folder) ->
                     writeFolder(writeEnum(out, RequestType.PREPARE_FOLDER), folder);
                 case Request.CheckFolder(var check) -> {
@@ -257,12 +257,12 @@ public final class StarterWire {
                     write(out, label.text());
                     out.writeLong(bytesPerSecond);
                 }
-                case Request.RunWorker(var job) -> {
-                    write(writeEnum(out, RequestType.RUN_WORKER), job.user().value());
-                    write(out, job.account().value());
-                    writeEnum(out, job.access()).writeLong(job.version().toEpochMilli());
-                    out.writeBoolean(job.folder().isPresent());
-                    if (job.folder().isPresent()) writeFolder(out, job.folder().get());
+                case Request.RunWorker(var spec) -> {
+                    write(writeEnum(out, RequestType.RUN_WORKER), spec.user().value());
+                    write(out, spec.account().value());
+                    writeEnum(out, spec.access()).writeLong(spec.version().toEpochMilli());
+                    out.writeBoolean(spec.folder().isPresent());
+                    if (spec.folder().isPresent()) writeFolder(out, spec.folder().get());
                 }
                 case Request.ReceiveBeside(var user, var folder, var isHandOver, var bytesPerSecond) -> {
                     write(writeEnum(out, RequestType.RECEIVE_BESIDE), user.value());
@@ -377,7 +377,7 @@ public final class StarterWire {
             case MEASURE_TMP_BY_UID -> new Request.MeasureTmpByUid(readEnum(in, SharedTmp.values()));
             case MEASURE_DELETED_FILES -> new Request.MeasureDeletedFiles(in.getLong());
             case COUNT_WRITTEN_BYTES -> new Request.CountWrittenBytes();
-            case START -> new Request.Start(job(in));
+            case START -> new Request.Start(processSpec(in));
             case SEND_SIGNAL -> new Request.SendSignal(readEnum(in, Signal.values()), identity(in));
             case MARK_READY -> new Request.MarkReady(identity(in));
             case MEASURE -> new Request.Measure(identity(in));
@@ -397,7 +397,7 @@ public final class StarterWire {
             case RECEIVE_REPLICA ->
                 new Request.ReceiveReplica(Owner.parse(text(in)), HomeLabel.parse(text(in)), in.getLong());
             case RUN_WORKER ->
-                new Request.RunWorker(new FileWorkers.Job(
+                new Request.RunWorker(new FileWorkers.Spec(
                         Owner.parse(text(in)),
                         new AccountId(text(in)),
                         readEnum(in, FileWorkers.Access.values()),
@@ -588,22 +588,22 @@ public final class StarterWire {
         });
     }
 
-    private static void write(DataOutputStream out, ProcessSpec job) throws IOException {
-        write(out, job.id().value());
-        write(out, job.user().value());
-        writeList(out, job.argv(), StarterWire::write);
-        write(out, job.environment());
-        write(out, job.directory());
-        write(out, job.files());
-        out.writeInt(job.limits().cpuShare());
-        out.writeInt(job.limits().cpuMillis());
-        out.writeLong(job.limits().memoryBytes());
-        out.writeLong(job.limits().capBytes());
-        out.writeLong(job.limits().guaranteedBytes());
-        out.writeBoolean(job.ownNetwork());
-        out.writeBoolean(job.keepsFiles());
-        write(out, job.account().map(AccountId::value).orElse(""));
-        writeList(out, job.folders(), StarterWire::writeFolder);
+    private static void write(DataOutputStream out, ProcessSpec spec) throws IOException {
+        write(out, spec.id().value());
+        write(out, spec.user().value());
+        writeList(out, spec.argv(), StarterWire::write);
+        write(out, spec.environment());
+        write(out, spec.directory());
+        write(out, spec.files());
+        out.writeInt(spec.limits().cpuShare());
+        out.writeInt(spec.limits().cpuMillis());
+        out.writeLong(spec.limits().memoryBytes());
+        out.writeLong(spec.limits().capBytes());
+        out.writeLong(spec.limits().guaranteedBytes());
+        out.writeBoolean(spec.ownNetwork());
+        out.writeBoolean(spec.keepsFiles());
+        write(out, spec.account().map(AccountId::value).orElse(""));
+        writeList(out, spec.folders(), StarterWire::writeFolder);
     }
 
     /// The starter's messages have no parts.
@@ -746,7 +746,7 @@ public final class StarterWire {
         return Optional.of(text(in)).filter(text -> !text.isEmpty());
     }
 
-    private static ProcessSpec job(ByteBuffer in) throws IOException {
+    private static ProcessSpec processSpec(ByteBuffer in) throws IOException {
         return new ProcessSpec(
                 new SessionId(text(in)),
                 Owner.parse(text(in)),

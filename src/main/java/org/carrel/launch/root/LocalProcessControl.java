@@ -130,38 +130,38 @@ public final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
-    public SessionLeader start(ProcessSpec job) throws LaunchException, InterruptedException {
-        return start(job, userFiles.home(job));
+    public SessionLeader start(ProcessSpec spec) throws LaunchException, InterruptedException {
+        return start(spec, userFiles.home(spec));
     }
 
     /// @param home the result of `LocalUserFiles.home`. Call that method before taking any lock.
-    SessionLeader start(ProcessSpec job, Path home) throws LaunchException, InterruptedException {
-        SessionDirectory sessionDirectory = SessionDirectory.of(directories, job.id());
+    SessionLeader start(ProcessSpec spec, Path home) throws LaunchException, InterruptedException {
+        SessionDirectory sessionDirectory = SessionDirectory.of(directories, spec.id());
         startLock.readLock().lock();
         try {
-            Account account = userFiles.account(job.user());
+            Account account = userFiles.account(spec.user());
             FileOwner owner = account.owner();
-            sessionDirectory.initialize(owner, gateway, apart, job.files());
+            sessionDirectory.initialize(owner, gateway, apart, spec.files());
             ports.ifPresent(PrivatePorts::update);
-            Cgroups.Enrollment enrollment = cgroups.create(job.id(), job.limits(), home);
+            Cgroups.Enrollment enrollment = cgroups.create(spec.id(), spec.limits(), home);
             try {
-                List<String> mounts = apart ? mountPrefix(job, sessionDirectory, account, home) : List.of();
-                otherUsers.exchangeNames(sessionDirectory, account, job.files());
+                List<String> mounts = apart ? mountPrefix(spec, sessionDirectory, account, home) : List.of();
+                otherUsers.exchangeNames(sessionDirectory, account, spec.files());
                 Optional<PamSession> pam = pamSession(account.withHome(home));
                 SessionLeader leader = new Spawn(
-                                job,
+                                spec,
                                 sessionDirectory,
                                 account.withHome(home),
                                 apart,
                                 mounts,
                                 pam,
                                 enrollment,
-                                groupDirectories.gidsOf(job.folders()))
+                                groupDirectories.gidsOf(spec.folders()))
                         .run(boot);
                 if (apart) finder.recordCgroup(leader);
                 return leader;
             } catch (LaunchException | IOException | InterruptedException e) {
-                cgroups.remove(job.id());
+                cgroups.remove(spec.id());
                 sessionDirectory.deleteAllButLog(owner.uid(), removal::deleteContents);
                 sessionDirectory.delete();
                 ports.ifPresent(PrivatePorts::update);
@@ -169,7 +169,7 @@ public final class LocalProcessControl implements ProcessControl {
             }
         } catch (FileAlreadyExistsException e) {
             throw new LaunchException(
-                    "session " + job.id() + " was already started: " + e.getFile() + " already exists");
+                    "session " + spec.id() + " was already started: " + e.getFile() + " already exists");
         } catch (IOException e) {
             throw new LaunchException("could not start the session's process: " + e.getMessage(), e);
         } finally {
@@ -218,10 +218,10 @@ public final class LocalProcessControl implements ProcessControl {
         return DiskUseByUid.writtenBytes();
     }
 
-    private List<String> mountPrefix(ProcessSpec job, SessionDirectory session, Account account, Path home)
+    private List<String> mountPrefix(ProcessSpec spec, SessionDirectory session, Account account, Path home)
             throws IOException, InterruptedException {
-        TmpfsMounts mounts = new TmpfsMounts(job, session, account.withHome(home), directories.hasPrivateTmp());
-        if (!hasSystemEntry(account, home) || !otherUsers.entries(job.files()).isEmpty())
+        TmpfsMounts mounts = new TmpfsMounts(spec, session, account.withHome(home), directories.hasPrivateTmp());
+        if (!hasSystemEntry(account, home) || !otherUsers.entries(spec.files()).isEmpty())
             return mounts.inside(names.prepare(session, account.withHome(home)));
         return mounts.isNeeded() ? mounts.inside(names.namespace()) : List.of();
     }

@@ -232,27 +232,27 @@ public final class LocalUserFiles implements UserFiles {
     }
 
     /// Returns the home for a new process, after checking that the home and the working directory are responsive.
-    Path home(ProcessSpec job) throws LaunchException, InterruptedException {
+    Path home(ProcessSpec spec) throws LaunchException, InterruptedException {
         try {
-            owner(job.user()); // Cache the uid now, in case the disk becomes unavailable later.
+            owner(spec.user()); // Cache the uid now, in case the disk becomes unavailable later.
         } catch (IOException e) {
-            throw new LaunchException("could not determine a uid for " + job.user() + ": " + WriteFault.describe(e), e);
+            throw new LaunchException("could not determine a uid for " + spec.user() + ": " + WriteFault.describe(e), e);
         }
         // A session may start without its home, but must not enter a group folder with another account's uid.
-        if (!job.folders().isEmpty())
+        if (!spec.folders().isEmpty())
             accessForLaunch(
-                    homePathForLaunch(job.user()),
+                    homePathForLaunch(spec.user()),
                     HOME_TIMEOUT,
-                    () -> claimUid(job.user(), job.home().account()));
-        if (!job.directory().isEmpty()) {
-            Path directory = Path.of(job.directory());
+                    () -> claimUid(spec.user(), spec.home().account()));
+        if (!spec.directory().isEmpty()) {
+            Path directory = Path.of(spec.directory());
             accessForLaunch(directory, HOME_TIMEOUT, () -> Files.exists(directory));
         }
-        if (directories.pamService().isPresent() && !(job.user() instanceof Visitor)) {
-            Path home = homePathForLaunch(job.user());
-            if (accessForLaunch(home, HOME_TIMEOUT, () -> isLeftToPam(job.user(), home))) return home;
+        if (directories.pamService().isPresent() && !(spec.user() instanceof Visitor)) {
+            Path home = homePathForLaunch(spec.user());
+            if (accessForLaunch(home, HOME_TIMEOUT, () -> isLeftToPam(spec.user(), home))) return home;
         }
-        return home(job.home(), SessionDirectory.of(directories, job.id()));
+        return home(spec.home(), SessionDirectory.of(directories, spec.id()));
     }
 
     /// Returns whether Carrel should let PAM create the user's home directory. `pam_mkhomedir` adds the default
@@ -440,23 +440,23 @@ public final class LocalUserFiles implements UserFiles {
     }
 
     @Override
-    public boolean runWorker(FileWorkers.Job job, InputStream from, OutputStream to)
+    public boolean runWorker(FileWorkers.Spec spec, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
-        Owner user = job.user();
-        Map<Instant, Path> roots = job.folder().isPresent()
-                ? folderFor(job, job.folder().get())
-                : timed(homes.pathOf(user), () -> job.access().usesHome() ? homeFor(job) : versionsFor(job));
+        Owner user = spec.user();
+        Map<Instant, Path> roots = spec.folder().isPresent()
+                ? folderFor(spec, spec.folder().get())
+                : timed(homes.pathOf(user), () -> spec.access().usesHome() ? homeFor(spec) : versionsFor(spec));
         if (roots.isEmpty()) return false;
         OptionalInt uid = uids.isPresent() ? OptionalInt.of(owner(user).uid()) : OptionalInt.empty();
-        OptionalInt folderGid = job.folder().isPresent()
+        OptionalInt folderGid = spec.folder().isPresent()
                 ? OptionalInt.of(
-                        groupDirectories.gidsOf(List.of(job.folder().get())).getFirst())
+                        groupDirectories.gidsOf(List.of(spec.folder().get())).getFirst())
                 : OptionalInt.empty();
         if (!workers.tryAcquire(user, Duration.ZERO))
             throw new IOException("too many file operations are waiting for the disk");
         FileWorkerProcess worker;
         try {
-            worker = FileWorkerProcess.start(uid, folderGid, job.access(), roots);
+            worker = FileWorkerProcess.start(uid, folderGid, spec.access(), roots);
         } catch (IOException | RuntimeException failed) {
             workers.release(user);
             throw failed;
@@ -465,37 +465,37 @@ public final class LocalUserFiles implements UserFiles {
         return true;
     }
 
-    private Map<Instant, Path> folderFor(FileWorkers.Job job, GroupFolder folder)
+    private Map<Instant, Path> folderFor(FileWorkers.Spec spec, GroupFolder folder)
             throws IOException, InterruptedException {
         if (uids.isEmpty()) throw new IOException("group folders need a Carrel that was started as root");
         // This fails while the uid still belongs to an earlier account with the same name.
-        timed(homes.pathOf(job.user()), () -> {
-            claimUid(job.user(), Optional.of(job.account()));
-            return homes.existingHome(new HomeRequest(job.user(), Optional.of(job.account()), true));
+        timed(homes.pathOf(spec.user()), () -> {
+            claimUid(spec.user(), Optional.of(spec.account()));
+            return homes.existingHome(new HomeRequest(spec.user(), Optional.of(spec.account()), true));
         });
         Path prepared = groupDirectories.prepare(folder);
-        return Map.of(job.version(), folder.writable() ? prepared : prepared.resolve(GroupFolder.CURRENT));
+        return Map.of(spec.version(), folder.writable() ? prepared : prepared.resolve(GroupFolder.CURRENT));
     }
 
-    private Map<Instant, Path> homeFor(FileWorkers.Job job) throws IOException {
+    private Map<Instant, Path> homeFor(FileWorkers.Spec spec) throws IOException {
         open();
-        HomeRequest request = new HomeRequest(job.user(), Optional.of(job.account()), true);
-        boolean mayCreate = job.access().changesHome() && !isLeftToPam(job.user(), homes.pathOf(job.user()));
+        HomeRequest request = new HomeRequest(spec.user(), Optional.of(spec.account()), true);
+        boolean mayCreate = spec.access().changesHome() && !isLeftToPam(spec.user(), homes.pathOf(spec.user()));
         Optional<Path> home = mayCreate ? Optional.of(home(request)) : homes.existingHome(request);
-        return home.map(it -> Map.of(job.version(), it)).orElse(Map.of());
+        return home.map(it -> Map.of(spec.version(), it)).orElse(Map.of());
     }
 
-    private Map<Instant, Path> versionsFor(FileWorkers.Job job) throws IOException {
+    private Map<Instant, Path> versionsFor(FileWorkers.Spec spec) throws IOException {
         open();
-        StoredCopy copy = directory.find(job.user(), StoredCopy.Kind.REPLICA);
-        if (!copy.label().account().equals(Optional.of(job.account()))) return Map.of();
-        ReplicaDirectory replica = directory.replica(job.user());
-        if (job.access() == FileWorkers.Access.REPLICA)
-            return copy.exists() ? Map.of(job.version(), replica.current()) : Map.of();
+        StoredCopy copy = directory.find(spec.user(), StoredCopy.Kind.REPLICA);
+        if (!copy.label().account().equals(Optional.of(spec.account()))) return Map.of();
+        ReplicaDirectory replica = directory.replica(spec.user());
+        if (spec.access() == FileWorkers.Access.REPLICA)
+            return copy.exists() ? Map.of(spec.version(), replica.current()) : Map.of();
         Optional<Instant> time = copy.label().transfer().map(HomeLabel.Transfer::at);
-        if (job.access() == FileWorkers.Access.VERSIONS) return replica.versions(time);
-        return replica.version(job.version(), time)
-                .map(it -> Map.of(job.version(), it))
+        if (spec.access() == FileWorkers.Access.VERSIONS) return replica.versions(time);
+        return replica.version(spec.version(), time)
+                .map(it -> Map.of(spec.version(), it))
                 .orElse(Map.of());
     }
 

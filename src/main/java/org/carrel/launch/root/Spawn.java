@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /// @param pam the PAM session for a personal system account, if the settings require one
 /// @param folderGids the gids of the session's group folders
 record Spawn(
-        ProcessSpec job,
+        ProcessSpec spec,
         SessionDirectory sessionDirectory,
         Account account,
         boolean separateUids,
@@ -65,7 +65,7 @@ record Spawn(
     /// Starts the session's process. If the wrapper that applies resource limits fails or times out, the method
     /// tries again without limits. For the user, a session without limits is better than no session.
     SessionLeader run(String boot) throws IOException, LaunchException, InterruptedException {
-        if (job.ownNetwork() && !separateUids)
+        if (spec.ownNetwork() && !separateUids)
             throw new LaunchException("the session needs a private network, which is available only if Carrel"
                     + " is started as root; make the app listen on `{socket}` instead");
         IgnoredSignals.hideFromChildren();
@@ -78,7 +78,7 @@ record Spawn(
                     : sanitize(attempt.errorOutput());
             log.warn(
                     "could not apply resource limits; starting the session without limits session={} reason={}",
-                    job.id(),
+                    spec.id(),
                     reason);
             commandPrefix = List.of();
             attempt = attempt(commandPrefix, setupScript, boot);
@@ -110,12 +110,12 @@ record Spawn(
         List<String> command = new ArrayList<>(commandPrefix);
         command.add("/bin/sh");
         Process process = ChildProgram.isolated(command)
-                .variable(ProcessSpec.MARKER, job.id().value())
+                .variable(ProcessSpec.MARKER, spec.id().value())
                 .input(Redirect.from(setupScript.toFile()))
                 .output(Redirect.appendTo(sessionDirectory.log().toFile()))
                 .start();
         long start = Proc.stat(process.pid()).map(ProcStat::start).orElse(0L);
-        SessionLeader identity = new SessionLeader(job.id(), process.pid(), start, boot, account.uid());
+        SessionLeader identity = new SessionLeader(spec.id(), process.pid(), start, boot, account.uid());
         StartErrors errors = StartErrors.of(process.getErrorStream());
         boolean ready = false;
         try {
@@ -154,13 +154,13 @@ record Spawn(
                 "carrel-start",
                 sessionDirectory.exit().toString(),
                 enrollment.procsFiles().stream().map(Path::toString).collect(Collectors.joining(":")),
-                Integer.toString(MemoryRules.oomScore(job.limits())),
+                Integer.toString(MemoryRules.oomScore(spec.limits())),
                 "setsid");
     }
 
     private List<String> sessionCommand(Path appScript, boolean isSafe) {
         List<String> command = new ArrayList<>();
-        if (job.ownNetwork())
+        if (spec.ownNetwork())
             command.addAll(List.of("unshare", "-n", "/bin/sh", "-c", PortRelay.LOOPBACK_UP, "carrel-network"));
         command.addAll(mountPrefix);
         if (separateUids) {
@@ -184,11 +184,11 @@ record Spawn(
     }
 
     private String appScript(Map<String, String> environment) {
-        String directory = job.directory().isEmpty() ? sessionDirectory.tmp().toString() : job.directory();
+        String directory = spec.directory().isEmpty() ? sessionDirectory.tmp().toString() : spec.directory();
         String sockets = isPersonalAccount() ? sessionDirectory.sockets().toString() : "";
         List<String> command = new ArrayList<>(
                 List.of("/bin/sh", "-c", Shim.SUPERVISE_SCRIPT, "carrel-session", umask(), directory, sockets));
-        command.addAll(job.argv());
+        command.addAll(spec.argv());
         return ShellScript.exports(environment) + "exec " + quote(command) + "\n";
     }
 
@@ -238,15 +238,15 @@ record Spawn(
         environment.put("LOGNAME", account.name());
         environment.put("SHELL", account.shell());
         environment.put("LANG", "C.UTF-8");
-        environment.put(ProcessSpec.MARKER, job.id().value());
+        environment.put(ProcessSpec.MARKER, spec.id().value());
         Optional.ofNullable(System.getenv("TZ")).ifPresent(zone -> environment.put("TZ", zone));
         return environment;
     }
 
     private Map<String, String> sessionEnvironment() {
-        Map<String, String> environment = new TreeMap<>(job.environment());
+        Map<String, String> environment = new TreeMap<>(spec.environment());
         environment.put("TMPDIR", sessionDirectory.tmp().toString());
-        environment.put(ProcessSpec.MARKER, job.id().value());
+        environment.put(ProcessSpec.MARKER, spec.id().value());
         return environment;
     }
 
@@ -257,7 +257,7 @@ record Spawn(
                 .reduce((first, second) -> second)
                 .orElse("the process exited without an error message");
         if (last.contains("can't cd to") || last.contains("cd:"))
-            return "the session's user cannot enter the directory " + job.directory()
+            return "the session's user cannot enter the directory " + spec.directory()
                     + "; check that the directory exists and is readable";
         return last.startsWith("PAM refuses")
                 ? sanitize(last)

@@ -191,11 +191,11 @@ public final class Starter implements AutoCloseable {
         LocalUserFiles userFiles = processControl.userFiles();
         CgroupWriter cgroups = processControl.cgroupWriter();
         return switch (request) {
-            case Request.Start(var job) -> {
+            case Request.Start(var spec) -> {
                 // Access the home before taking the lock, so that an unresponsive file system does not block other
                 // starts.
-                Path home = userFiles.home(job);
-                yield new Response.Started(lock.runStart(() -> start(job, home, client)));
+                Path home = userFiles.home(spec);
+                yield new Response.Started(lock.runStart(() -> start(spec, home, client)));
             }
             case Request.SendSignal(var signal, var to) -> done(() -> processControl.signal(to, signal));
             case Request.MarkReady(var identity) -> done(() -> processControl.onReady(identity));
@@ -253,8 +253,8 @@ public final class Starter implements AutoCloseable {
                         watchdog,
                         (from, to) -> new Response.Folder(
                                 userFiles.receiveIntoFolder(user, folder, isHandOver, bytesPerSecond, from, to)));
-            case Request.RunWorker(var job) ->
-                stream(client, watchdog, (from, to) -> new Response.Changed(userFiles.runWorker(job, from, to)));
+            case Request.RunWorker(var spec) ->
+                stream(client, watchdog, (from, to) -> new Response.Changed(userFiles.runWorker(spec, from, to)));
             case Request.FlushHome(var user) -> done(() -> userFiles.flush(user));
             case Request.FingerprintHome(var user, var minAge) ->
                 new Response.Fingerprint(userFiles.fingerprint(user, minAge));
@@ -352,11 +352,11 @@ public final class Starter implements AutoCloseable {
 
     /// Starts a session's process, unless the Carrel process that requested it has exited. A new Carrel process may
     /// already have scanned for running sessions, and would never find a session that starts after the scan.
-    private SessionLeader start(ProcessSpec job, Path home, SocketChannel client)
+    private SessionLeader start(ProcessSpec spec, Path home, SocketChannel client)
             throws IOException, LaunchException, InterruptedException {
         if (hasDisconnected(client))
             throw new LaunchException("the Carrel process that requested this session has disconnected");
-        return processControl.start(job, home);
+        return processControl.start(spec, home);
     }
 
     /// On an overloaded machine, the client gives up on many measurements, and asks again in its next round.

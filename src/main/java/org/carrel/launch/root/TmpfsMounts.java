@@ -14,7 +14,7 @@ import org.carrel.launch.root.SystemAccounts.Account;
 /// memory that is guaranteed to other sessions (docs/adr/0098).
 /// @param account the session's account, with the session's home
 /// @param hasPrivateTmp whether `/tmp` is the session's `TMPDIR`, which is measured and removed (docs/adr/0140)
-record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account, boolean hasPrivateTmp) {
+record TmpfsMounts(ProcessSpec spec, SessionDirectory session, Account account, boolean hasPrivateTmp) {
     private static final String OWN_SHARED_MEMORY = """
             options=$(findmnt --noheadings --first-only --output VFS-OPTIONS /dev/shm 2>/dev/null)
             mount -t tmpfs -o "${options:-rw},nosuid,nodev" shm /dev/shm 2>/dev/null
@@ -42,7 +42,7 @@ record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account, b
 
     /// A parent of forks has no limit. Its forks inherit its mounts.
     private boolean getsOwnSharedMemory() {
-        ResourceLimits limits = job.limits();
+        ResourceLimits limits = spec.limits();
         boolean canExceedGuarantee = limits.memoryBytes() == 0 || limits.memoryBytes() > limits.guaranteedBytes();
         return limits.isCapped() && canExceedGuarantee && !hasDirectoryIn("/dev/shm");
     }
@@ -53,19 +53,19 @@ record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account, b
         if (!canReplaceTmp()) return "";
         if (hasPrivateTmp)
             return "mount --bind " + ShellScript.quote(session.tmp().toString()) + " /tmp 2>/dev/null\n";
-        return job.limits().isCapped() ? TMP_ON_DISK : "";
+        return spec.limits().isCapped() ? TMP_ON_DISK : "";
     }
 
     /// A personal system account needs the machine's `/tmp` for its Kerberos tickets.
     private boolean canReplaceTmp() {
         return Uids.isInCarrelRange(account.uid())
                 && !hasDirectoryIn("/tmp")
-                && Stream.concat(job.argv().stream(), job.environment().values().stream())
+                && Stream.concat(spec.argv().stream(), spec.environment().values().stream())
                         .noneMatch(SharedTmp::namesPathInTmp);
     }
 
     private boolean hasDirectoryIn(String mountPoint) {
-        return Stream.of(session.directory(), session.sockets(), account.home(), Path.of(job.directory()))
+        return Stream.of(session.directory(), session.sockets(), account.home(), Path.of(spec.directory()))
                 .anyMatch(it -> it.startsWith(mountPoint));
     }
 }

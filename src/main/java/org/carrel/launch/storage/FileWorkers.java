@@ -37,8 +37,8 @@ public interface FileWorkers {
 
     /// @param version the time of the snapshot, which matters only for `SNAPSHOT`
     /// @param folder the group folder that the worker gets instead of the home. The caller checks the membership
-    record Job(Owner user, AccountId account, Access access, Instant version, Optional<GroupFolder> folder) {
-        public Job {
+    record Spec(Owner user, AccountId account, Access access, Instant version, Optional<GroupFolder> folder) {
+        public Spec {
             Require.require(
                     folder.isEmpty()
                             || access == Access.READ
@@ -50,5 +50,5 @@ public interface FileWorkers {
     /// Connects a worker to the streams until it exits. The end of `from` cancels the worker. The user can tamper
     /// with the worker, so its output is untrusted.
     /// @return false if no worker was started, because the directory does not exist
-    boolean runWorker(Job job, InputStream from, OutputStream to) throws IOException, InterruptedException;
+    boolean runWorker(Spec spec, InputStream from, OutputStream to) throws IOException, InterruptedException;
 }

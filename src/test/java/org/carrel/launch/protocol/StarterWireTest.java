@@ -54,7 +54,7 @@ class StarterWireTest {
             .with(new HomeLabel.Transfer(new NodeName("n1"), Instant.ofEpochMilli(5), Instant.EPOCH, "one file"));
     private static final StoredCopy HELD =
             new StoredCopy(ADA, StoredCopy.Kind.HELD, "20260102-100000-000", StoredCopy.Content.FILES, LABEL);
-    private static final ProcessSpec JOB = new ProcessSpec(
+    private static final ProcessSpec PROCESS = new ProcessSpec(
             ID,
             ADA,
             List.of("/usr/bin/R", "-e", "print(\"\u00e4\u20ac\ud83d\ude00\")", ""),
@@ -67,7 +67,7 @@ class StarterWireTest {
             Optional.of(ACCOUNT));
 
     static final List<Request> REQUESTS = List.of(
-            new Request.Start(JOB),
+            new Request.Start(PROCESS),
             new Request.SendSignal(Signal.KILL, IDENTITY),
             new Request.MarkReady(IDENTITY),
             new Request.Measure(IDENTITY),
@@ -124,7 +124,7 @@ class StarterWireTest {
             new Request.ReplaceFile(ID, "note", "text"),
             new Request.DeleteAllButLog(ID),
             new Request.Engine(),
-            new Request.RunWorker(new FileWorkers.Job(
+            new Request.RunWorker(new FileWorkers.Spec(
                     new UserId("ada"),
                     new AccountId("ada~0"),
                     FileWorkers.Access.CHANGE,

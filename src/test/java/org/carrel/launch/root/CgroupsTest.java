@@ -312,7 +312,7 @@ class CgroupsTest {
     void a_session_starts_without_limits_if_systemd_does_not_respond() throws Exception {
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("r"));
         ProcessControl processControl = LocalProcessControl.ofOneUid(directories, Cgroups.none());
-        ProcessSpec job = new ProcessSpec(
+        ProcessSpec spec = new ProcessSpec(
                 ID,
                 new UserId("ada"),
                 List.of("sleep", "60"),
@@ -331,7 +331,7 @@ class CgroupsTest {
         SessionDirectory.FileOwner owner = SessionDirectory.FileOwner.self();
         Account self = new Account("ada", owner.uid(), owner.gid(), temporary, "/bin/sh");
         SessionLeader session = new Spawn(
-                        job, sessionDirectory, self, false, List.of(), Optional.empty(), waits, List.of())
+                        spec, sessionDirectory, self, false, List.of(), Optional.empty(), waits, List.of())
                 .run(Proc.bootId());
         try {
             assertThat(Proc.isAlive(session, Proc.bootId())).isTrue();

@@ -94,7 +94,7 @@ class SpawnTest {
 
     /// Runs a session to its end, and returns its log.
     private static String run(Path directory, List<String> wrapper, String... command) throws Exception {
-        ProcessSpec job = new ProcessSpec(
+        ProcessSpec spec = new ProcessSpec(
                 new SessionId("s".repeat(SessionId.LENGTH)),
                 new UserId("ada"),
                 List.of(command),
@@ -110,7 +110,7 @@ class SpawnTest {
         session.initialize(self, self, false, Map.of());
         Account account = new Account("ada", self.uid(), self.gid(), directory, "/bin/sh");
         Cgroups.Enrollment enrollment = new Cgroups.Enrollment(wrapper, TIMEOUT, List.of());
-        new Spawn(job, session, account, false, List.of(), Optional.empty(), enrollment, List.of()).run(Proc.bootId());
+        new Spawn(spec, session, account, false, List.of(), Optional.empty(), enrollment, List.of()).run(Proc.bootId());
         Await.until("the session has ended", () -> session.exitStatus().isPresent());
         return Files.readString(session.log());
     }

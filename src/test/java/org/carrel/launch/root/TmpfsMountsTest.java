@@ -107,12 +107,12 @@ class TmpfsMountsTest {
         directory.initialize(account.owner(), FileOwner.self(), true, Map.of("script", script));
         List<String> argv = new ArrayList<>(List.of("sh", "../script"));
         argv.addAll(List.of(arguments));
-        var job = new ProcessSpec(
+        var spec = new ProcessSpec(
                 id, new UserId("ada"), argv, Map.of(), "", Map.of(), limits, false, false, Optional.empty());
-        List<String> mounts = new TmpfsMounts(job, directory, account, hasPrivateTmp)
+        List<String> mounts = new TmpfsMounts(spec, directory, account, hasPrivateTmp)
                 .inside(List.of("nsenter", "--mount", "--target=" + machine.pid(), "unshare", "--mount"));
         Cgroups.Enrollment enrollment = cgroups.create(id, limits, temporary);
-        SessionLeader leader = new Spawn(job, directory, account, true, mounts, Optional.empty(), enrollment, List.of())
+        SessionLeader leader = new Spawn(spec, directory, account, true, mounts, Optional.empty(), enrollment, List.of())
                 .run(Proc.bootId());
         Await.until("the session ends", () -> !Proc.isAlive(leader, Proc.bootId()));
         return Files.readString(directory.log()).strip();

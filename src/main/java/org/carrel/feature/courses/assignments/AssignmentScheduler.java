@@ -27,8 +27,8 @@ final class AssignmentScheduler implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     /// One kind of work for an assignment, which may have been deleted.
-    interface Job {
-        /// Returns for how many assignments this job may run at the same time.
+    interface Task {
+        /// Returns for how many assignments this task may run at the same time.
         int maxConcurrent();
 
         boolean isDue(Assignment assignment);
@@ -37,19 +37,19 @@ final class AssignmentScheduler implements AutoCloseable {
     }
 
     /// Assignments wait in order, so that those which keep failing cannot hold up the others.
-    /// @param ids the assignments for which the job is running or waiting
-    private record JobQueue(Job job, Set<String> ids, Semaphore permits) {}
+    /// @param ids the assignments for which the task is running or waiting
+    private record TaskQueue(Task task, Set<String> ids, Semaphore permits) {}
 
     private final AssignmentStore store;
     private final NodeName node;
     private final Supplier<List<NodeName>> gateways;
     private final ExecutorService threads;
-    private final List<JobQueue> queues;
+    private final List<TaskQueue> queues;
     private final Loop loop = Loop.of("assignments", CHECK_INTERVAL, this::check);
 
     AssignmentScheduler(
             AssignmentStore store,
-            List<Job> jobs,
+            List<Task> tasks,
             NodeName node,
             Supplier<List<NodeName>> gateways,
             ExecutorService threads) {
@@ -57,8 +57,8 @@ final class AssignmentScheduler implements AutoCloseable {
         this.node = node;
         this.gateways = gateways;
         this.threads = threads;
-        queues = jobs.stream()
-                .map(job -> new JobQueue(job, ConcurrentHashMap.newKeySet(), new Semaphore(job.maxConcurrent(), true)))
+        queues = tasks.stream()
+                .map(task -> new TaskQueue(task, ConcurrentHashMap.newKeySet(), new Semaphore(task.maxConcurrent(), true)))
                 .toList();
     }
 
@@ -67,15 +67,15 @@ final class AssignmentScheduler implements AutoCloseable {
     }
 
     private Trigger check() {
-        startDueJobs();
+        startDueTasks();
         return store.all().findAny().isEmpty() ? Trigger.REQUEST : Trigger.after(CHECK_INTERVAL);
     }
 
-    void startDueJobs() {
+    void startDueTasks() {
         for (Assignment assignment : store.all().toList()) {
             if (!mayClaim(assignment)) continue;
-            for (JobQueue queue : queues)
-                if (queue.job().isDue(assignment) && queue.ids().add(assignment.id()))
+            for (TaskQueue queue : queues)
+                if (queue.task().isDue(assignment) && queue.ids().add(assignment.id()))
                     execute(() -> run(queue, assignment));
         }
     }
@@ -88,14 +88,14 @@ final class AssignmentScheduler implements AutoCloseable {
                 .allows(node, gateways.get(), Optional.of(claim), Duration.ZERO);
     }
 
-    private void run(JobQueue queue, Assignment assignment) throws InterruptedException {
+    private void run(TaskQueue queue, Assignment assignment) throws InterruptedException {
         queue.permits().acquire();
         try {
             // If several gateways take over at the same time, the merge chooses one of them.
             store.recordProgress(
                     assignment, (known, writer) -> mayClaim(known) ? known.withGateway(node, writer) : known);
             Assignment current = store.find(assignment.id()).orElse(assignment);
-            if (current.gateway().value().equals(node.value())) queue.job().run(current);
+            if (current.gateway().value().equals(node.value())) queue.task().run(current);
         } catch (IOException | RuntimeException failed) {
             LOG.error("could not process an assignment assignment={}", assignment.id(), failed);
         } finally {

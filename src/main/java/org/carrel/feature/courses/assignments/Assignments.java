@@ -22,10 +22,10 @@ import org.carrel.server.RunningNode;
 import org.carrel.web.rest.Route;
 
 /// Connects assignments to a running node. The `routes` record what the staff requests, and `AssignmentScheduler` then
-/// runs the `jobs`.
+/// runs the `tasks`.
 public final class Assignments {
     final List<Route> routes = new ArrayList<>();
-    final List<AssignmentScheduler.Job> jobs;
+    final List<AssignmentScheduler.Task> tasks;
 
     /// @param apps returns the apps of a course
     Assignments(
@@ -42,7 +42,7 @@ public final class Assignments {
         var deliveries = new ParallelDeliveries(active);
         var handouts = new Handouts(storage, deliveries, mayLackRecords, isOutOfContact, time);
         var supplements = new Supplements(storage, handouts, new Corrections(storage, baselines), deliveries, time);
-        jobs = List.of(handouts, supplements, new WorkCollector(storage, sync, baselines, active, time, audit), sync);
+        tasks = List.of(handouts, supplements, new WorkCollector(storage, sync, baselines, active, time, audit), sync);
 
         var requests = new AssignmentRequests(storage.store(), storage.rosters(), node, time, audit);
         var guard = new DisclosureGuard(storage, new PersonalFiles(storage, baselines));
@@ -87,7 +87,7 @@ public final class Assignments {
         node.closer
                 .add(new AssignmentScheduler(
                         store,
-                        assignments.jobs,
+                        assignments.tasks,
                         local,
                         running.cluster().gateways()::reachable,
                         Executors.newVirtualThreadPerTaskExecutor()))

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /// Copies into a course's storage whatever it lacks, and gives a staff member one copy of each archive. The storage
 /// lacks a file that Carrel 0.10.0 wrote, that was written while the storage was unavailable, or that a failover lost.
-final class CourseFileSync implements AssignmentScheduler.Job {
+final class CourseFileSync implements AssignmentScheduler.Task {
     private static final Logger LOG = LoggerFactory.getLogger(CourseFileSync.class);
 
     private final CourseStorage storage;

@@ -19,7 +19,7 @@ import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
 
 /// Copies an assignment's handout to each student who has not received it, or has lost it in a failover.
-final class Handouts implements AssignmentScheduler.Job {
+final class Handouts implements AssignmentScheduler.Task {
 
     private static final Duration STUDENT_TIMEOUT = Duration.ofMinutes(2);
     /// A home that is restored from an older backup keeps its version, so only a look into it shows a lost handout.
@@ -81,7 +81,7 @@ final class Handouts implements AssignmentScheduler.Job {
     @Override
     public void run(Assignment assignment) throws IOException, InterruptedException {
         if (store.scheduledStart(assignment).isPresent()) {
-            // The start may have been postponed while this job was waiting.
+            // The start may have been postponed while this task was waiting.
             if (!isDue(assignment)) return;
             store.startIfDue(assignment);
         }

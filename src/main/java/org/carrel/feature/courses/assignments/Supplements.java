@@ -18,7 +18,7 @@ import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
 
 /// Delivers corrections and feedback to each student who has not received them, or has lost them in a failover.
-final class Supplements implements AssignmentScheduler.Job {
+final class Supplements implements AssignmentScheduler.Task {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     /// For this long, a supplement also returns to a home that was restored from an older backup.
     private static final Duration RECHECK_PERIOD = Duration.ofDays(30);

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Streams the students' folders into an archive.
-final class WorkCollector implements AssignmentScheduler.Job {
+final class WorkCollector implements AssignmentScheduler.Task {
     private static final Logger LOG = LoggerFactory.getLogger(WorkCollector.class);
     /// This is below `ZipWriter.MAX_ENTRIES`, to leave room for the students' own folders and the summary.
     private static final int MAX_ENTRIES_PER_CLASS = 400_000;

@@ -93,7 +93,7 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
                 .orElse(null);
         if (user == null)
             return NodeFiles.Started.refused("the node does not know this account yet; try again in a moment");
-        FileWorkers.Job job = new FileWorkers.Job(
+        FileWorkers.Spec spec = new FileWorkers.Spec(
                 user,
                 parts.accounts().ofHome(user).orElseThrow(),
                 request.access(),
@@ -105,7 +105,7 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
         RunningOperation.Task task;
         String retryOn = null;
         try {
-            task = holdingHome(job, request.isArchive());
+            task = holdingHome(spec, request.isArchive());
         } catch (IOException refused) {
             if (refused instanceof HomeGuard.Moving moving)
                 retryOn = moving.node().value();
@@ -117,7 +117,7 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
             throw failed;
         }
         String id = UUID.randomUUID().toString();
-        DiskWrites.Write disk = job.access().changesHome()
+        DiskWrites.Write disk = spec.access().changesHome()
                 ? parts.disk().startWrite(user, request.isFor(NodeFiles.Purpose.DEADLINE))
                 : DiskWrites.Write.UNWATCHED;
         RunningOperation operation = new RunningOperation(disk);
@@ -125,7 +125,7 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
         operation.start(user, task, () -> {
             running.remove(id);
             permits.release(user);
-            if (folder.isPresent() && job.access().changesHome())
+            if (folder.isPresent() && spec.access().changesHome())
                 parts.quotas().changed(storageOf(folder.get()), operation.receivedBytes());
         });
         return new NodeFiles.Started(id, null, retryOn);
@@ -133,31 +133,31 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
 
     /// Holds the home before the caller sends any content, so that the caller can still turn to another node.
     /// @return a task that must be run, because its end releases the home
-    private RunningOperation.Task holdingHome(FileWorkers.Job job, boolean isArchive)
+    private RunningOperation.Task holdingHome(FileWorkers.Spec spec, boolean isArchive)
             throws IOException, InterruptedException {
-        boolean usesHome = isArchive || (job.folder().isEmpty() && job.access().usesHome());
-        if (!usesHome) return (from, to) -> runWorker(job, from, to);
-        Closeable hold = parts.guard().use(job.user(), job.access().changesHome());
+        boolean usesHome = isArchive || (spec.folder().isEmpty() && spec.access().usesHome());
+        if (!usesHome) return (from, to) -> runWorker(spec, from, to);
+        Closeable hold = parts.guard().use(spec.user(), spec.access().changesHome());
         return (from, to) -> {
             try (Closeable _ = hold) {
-                return isArchive ? pack(job, to) : runWorker(job, from, to);
+                return isArchive ? pack(spec, to) : runWorker(spec, from, to);
             }
         };
     }
 
-    private List<String> pack(FileWorkers.Job job, OutputStream to) throws IOException, InterruptedException {
+    private List<String> pack(FileWorkers.Spec spec, OutputStream to) throws IOException, InterruptedException {
         // Starting a worker checks that the directory does not belong to an earlier account with the same name.
-        parts.workers().runWorker(job, InputStream.nullInputStream(), OutputStream.nullOutputStream());
-        return parts.homes().packInUse(job.user(), to);
+        parts.workers().runWorker(spec, InputStream.nullInputStream(), OutputStream.nullOutputStream());
+        return parts.homes().packInUse(spec.user(), to);
     }
 
-    private List<String> runWorker(FileWorkers.Job job, InputStream from, OutputStream to)
+    private List<String> runWorker(FileWorkers.Spec spec, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
-        Access access = job.access();
+        Access access = spec.access();
         try (Closer uses = new Closer()) {
-            if (job.folder().isPresent())
-                parts.folders().open(job.account(), job.folder().get(), uses);
-            if (!parts.workers().runWorker(job, from, to)) {
+            if (spec.folder().isPresent())
+                parts.folders().open(spec.account(), spec.folder().get(), uses);
+            if (!parts.workers().runWorker(spec, from, to)) {
                 if (access.changesHome())
                     throw new IOException("the home directory does not exist yet; start a session to create it");
                 Frame.of(Frame.FAILURE, access == Access.REPLICA ? Reason.UNAVAILABLE : Reason.NOT_FOUND)

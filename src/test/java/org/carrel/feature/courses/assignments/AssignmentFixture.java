@@ -109,18 +109,18 @@ public final class AssignmentFixture implements CourseRosters {
             }
         }
 
-        void runDueJobs() {
+        void runDueTasks() {
             try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
                 new AssignmentScheduler(
                                 store,
-                                assignments.jobs,
+                                assignments.tasks,
                                 node,
                                 () -> Stream.of("n1", "n2")
                                         .map(NodeName::new)
                                         .filter(it -> it.equals(node) || !unreachable.contains(it.value()))
                                         .toList(),
                                 thread)
-                        .startDueJobs();
+                        .startDueTasks();
             }
         }
     }
@@ -156,7 +156,7 @@ public final class AssignmentFixture implements CourseRosters {
         if (route.id().equals("scheduleHandout"))
             first.store.schedule(assignment, clock.instant().plusSeconds(60));
         else first.store.change(assignment, (it, _) -> it);
-        first.runDueJobs();
+        first.runDueTasks();
         if (isForAdmin) first.store.change(assignment, (it, _) -> it.delete());
         String path = route.path()
                 .text()

@@ -41,12 +41,12 @@ abstract class AssignmentSteps {
                         "../.Übung 1", "week1", course.clock.instant().plus(HOUR), null)));
         path = LIST + "/" + created.get("id").asText();
         folder = "/" + created.get("folder").asText() + "/";
-        course.first.runDueJobs();
+        course.first.runDueTasks();
     }
 
     void advance(Duration time) {
         course.clock.advance(time);
-        course.first.runDueJobs();
+        course.first.runDueTasks();
     }
 
     JsonNode seenBy(String user) throws Exception {

@@ -181,7 +181,7 @@ class AssignmentsTest extends AssignmentSteps {
         advance(HOUR);
         assertThat(archives()).isEmpty();
         course.clock.advance(HOUR);
-        course.new TestGateway("n1", course.disk).runDueJobs();
+        course.new TestGateway("n1", course.disk).runDueTasks();
         assertThat(archives()).hasSize(1);
     }
 
@@ -191,10 +191,10 @@ class AssignmentsTest extends AssignmentSteps {
         var second = course.new TestGateway("n2", new MemoryDisk());
         Stores.exchange(course.first.replicated, second.replicated);
         course.clock.advance(HOUR);
-        second.runDueJobs();
+        second.runDueTasks();
         assertThat(archives()).isEmpty();
         course.unreachable.add("n1");
-        second.runDueJobs();
+        second.runDueTasks();
         files.put("s1" + folder + "task.R", "too late");
         advance(HOUR);
         assertThat(archive()).containsEntry("students/s1/task.R", "task");

@@ -298,7 +298,7 @@ class CourseStorageTest extends AssignmentSteps {
         handOut();
         advance(HOUR);
         files.stored.remove(archives().getFirst());
-        course.new TestGateway("n1", course.disk).runDueJobs();
+        course.new TestGateway("n1", course.disk).runDueTasks();
         assertThat(archives()).hasSize(1);
     }
 

@@ -154,7 +154,7 @@ class StudentWorkTest extends AssignmentSteps {
             assertThat(get(other, "/api/v1/deadlines").get("items")).isEmpty();
         work("s1", "task.R", "done");
         course.clock.advance(HOUR);
-        course.new TestGateway("n1", course.disk).runDueJobs();
+        course.new TestGateway("n1", course.disk).runDueTasks();
         assertThat(archives()).hasSize(2);
         Map<String, String> second = unzip(files.stored.get(archives().getLast()));
         assertThat(second).containsOnlyKeys("summary.csv", "students/s1/task.R");
@@ -216,7 +216,7 @@ class StudentWorkTest extends AssignmentSteps {
         assertThat(get("s1", "/api/v1/deadlines").get("items")).isEmpty();
         assertThat(files.stored.tailMap("s")).isEmpty();
         course.clock.advance(HOUR);
-        course.new TestGateway("n1", course.disk).runDueJobs();
+        course.new TestGateway("n1", course.disk).runDueTasks();
         assertThat(files.stored.tailMap("s").values()).containsExactly("corrected".getBytes(StandardCharsets.UTF_8));
     }
 
@@ -224,21 +224,21 @@ class StudentWorkTest extends AssignmentSteps {
     void a_postponed_handout_that_another_gateway_started_reaches_no_further_student() throws Exception {
         post(LIST, new AssignmentRequest("Exam", "week1", inHours(9), inHours(1)));
         path = LIST + "/" + seenBy("lea").get("id").asText();
-        course.first.runDueJobs();
+        course.first.runDueTasks();
         var second = course.new TestGateway("n2", new MemoryDisk());
         Stores.exchange(course.first.replicated, second.replicated);
         post(path + "/start", Map.of("start", inHours(3)));
         assertThat(seenBy("lea").has("postponedTo")).isFalse();
         course.unreachable.add("n1");
         course.clock.advance(HOUR);
-        second.runDueJobs();
+        second.runDueTasks();
         assertThat(files.stored.keySet()).anyMatch(it -> it.startsWith("s1/"));
 
         course.unreachable.clear();
         Stores.exchange(course.first.replicated, second.replicated);
         course.roles.put("s2", CourseRole.STUDENT);
         advance(HOUR);
-        second.runDueJobs();
+        second.runDueTasks();
         assertThat(files.stored.keySet()).noneMatch(it -> it.startsWith("s2/"));
         assertThat(new AssignmentAlerts(course.first.storage, course.clock).activeAlerts())
                 .extracting(Alert::key)
@@ -248,7 +248,7 @@ class StudentWorkTest extends AssignmentSteps {
                 .isEqualTo(seenBy("lea").get("start"));
 
         advance(HOUR);
-        second.runDueJobs();
+        second.runDueTasks();
         assertThat(files.stored.keySet()).anyMatch(it -> it.startsWith("s2/"));
         assertThat(seenBy("lea").has("postponedTo")).isTrue();
         assertThat(seenBy("s1").has("postponedTo")).isFalse();

@@ -304,9 +304,9 @@ class AccountFilesTest {
         write("a", "a");
         Instant time = fixture.snapshot("ada");
         FileWorkers real = fixture.workers;
-        fixture.workers = (job, from, to) -> {
-            if (job.access().usesHome()) throw new IOException("the homes are not mounted");
-            return real.runWorker(job, from, to);
+        fixture.workers = (spec, from, to) -> {
+            if (spec.access().usesHome()) throw new IOException("the homes are not mounted");
+            return real.runWorker(spec, from, to);
         };
         assertFails(Reason.UNAVAILABLE, () -> tree(HOME));
         assertFails(Reason.UNAVAILABLE, () -> tree(new FileSource.Current(FileSource.Fallback.IF_UNREACHABLE)));

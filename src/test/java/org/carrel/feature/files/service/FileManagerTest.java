@@ -177,10 +177,10 @@ class FileManagerTest {
 
     @Test
     void a_worker_sends_no_failure_after_the_last_request() throws Exception {
-        var job =
-                new FileWorkers.Job(ada.originalName(), ada, FileWorkers.Access.READ, Instant.EPOCH, Optional.empty());
+        var spec =
+                new FileWorkers.Spec(ada.originalName(), ada, FileWorkers.Access.READ, Instant.EPOCH, Optional.empty());
         var output = new ByteArrayOutputStream();
-        assertThat(fixture.workers.runWorker(job, InputStream.nullInputStream(), output))
+        assertThat(fixture.workers.runWorker(spec, InputStream.nullInputStream(), output))
                 .isTrue();
         assertThat(output.size()).isZero();
     }
@@ -358,14 +358,14 @@ class FileManagerTest {
         var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
         fixture.files().delete(ada, new HomePath("work"));
         FileWorkers real = fixture.workers;
-        fixture.workers = (job, from, to) -> {
-            if (job.access() != FileWorkers.Access.RESTORE) return real.runWorker(job, from, to);
+        fixture.workers = (spec, from, to) -> {
+            if (spec.access() != FileWorkers.Access.RESTORE) return real.runWorker(spec, from, to);
             // Without the last argument, the worker responds as that of 0.17.0 does.
             Frame.read(from);
             var request = new ByteArrayOutputStream();
             Frame.of(Frame.REQUEST, "add", "work", 1000).writeTo(request);
             return real.runWorker(
-                    job, new SequenceInputStream(new ByteArrayInputStream(request.toByteArray()), from), to);
+                    spec, new SequenceInputStream(new ByteArrayInputStream(request.toByteArray()), from), to);
         };
         assertThat(skipped(restore("work", version))).containsExactly("LINK link");
         assertThat(filesIn("work")).containsExactly("a");
@@ -390,10 +390,10 @@ class FileManagerTest {
         FileWorkers real = fixture.workers;
         for (int failing : List.of(2, 1)) {
             AtomicInteger changes = new AtomicInteger();
-            fixture.workers = (job, from, to) -> {
-                if (job.access() == FileWorkers.Access.CHANGE && changes.incrementAndGet() == failing)
+            fixture.workers = (spec, from, to) -> {
+                if (spec.access() == FileWorkers.Access.CHANGE && changes.incrementAndGet() == failing)
                     throw new IOException("the node is busy");
-                return real.runWorker(job, from, to);
+                return real.runWorker(spec, from, to);
             };
             assertThatThrownBy(() -> manager.restore(ada, new HomePath("a.R"), version))
                     .hasMessageContaining("busy");
@@ -434,14 +434,14 @@ class FileManagerTest {
     void a_node_that_stops_while_unpacking_leaves_only_whole_files_in_a_marked_folder() throws Exception {
         zip("UTF-8", "first", "second");
         FileWorkers real = fixture.workers;
-        fixture.workers = (job, from, to) -> {
-            if (job.access() != FileWorkers.Access.RESTORE) return real.runWorker(job, from, to);
+        fixture.workers = (spec, from, to) -> {
+            if (spec.access() != FileWorkers.Access.RESTORE) return real.runWorker(spec, from, to);
             fixture.workers = (_, _, _) -> false;
             Frame.of(Frame.RESULT).writeTo(to);
             // The request, the first file's entry, data and end, and the second file without its end.
             var sent = new ByteArrayOutputStream();
             for (int i = 0; i < 6; i++) Frame.read(from).writeTo(sent);
-            return real.runWorker(job, new ByteArrayInputStream(sent.toByteArray()), OutputStream.nullOutputStream());
+            return real.runWorker(spec, new ByteArrayInputStream(sent.toByteArray()), OutputStream.nullOutputStream());
         };
         assertThatThrownBy(this::unpack).isInstanceOf(IOException.class);
         fixture.workers = real;

@@ -70,7 +70,7 @@ public final class FilesFixture implements AutoCloseable {
         launcher.identifyUsersWith(users);
         workers = launcher.fileWorkers();
         local = new LocalNodeFiles(new LocalNodeFiles.Parts(
-                (job, from, to) -> workers.runWorker(job, from, to),
+                (spec, from, to) -> workers.runWorker(spec, from, to),
                 launcher.homes(),
                 (user, isChange) -> guard.use(user, isChange),
                 () -> locations,
