@@ -73,7 +73,7 @@ junit() { # $1: classes, separated by commas; then KEY=VALUE for the system prop
         set -- "$@" "-Dcarrel.$property"
         shift
     done
-    run_junit 1 "$tags" "$classes" "-Dcarrel.scenario=$scenario" "$@"
+    run_junit 1 "$tags" "$classes" "-Dcarrel.scenario=$scenario" "-Dcarrel.timings=$(size true false)" "$@"
 }
 
 # Runs `junit` without the methods that the full tier runs in the same way.

@@ -56,7 +56,7 @@ class ClusterInUseTest {
             });
             System.out.printf(
                     "%d users have their page after %d ms, bare starts after %d ms%n", size, millis, bareMillis);
-            assertThat(millis).isLessThan(2 * bareMillis);
+            if (Timings.ARE_CHECKED) assertThat(millis).isLessThan(2 * bareMillis);
         }
     }
 

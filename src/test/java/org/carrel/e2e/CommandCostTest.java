@@ -44,7 +44,7 @@ class CommandCostTest {
                     released / RUNS,
                     current / released,
                     version / RUNS);
-            assertThat(current / released).isLessThanOrEqualTo(0.5);
+            if (Timings.ARE_CHECKED) assertThat(current / released).isLessThanOrEqualTo(0.5);
         }
     }
 

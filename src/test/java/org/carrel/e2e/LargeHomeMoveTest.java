@@ -84,9 +84,10 @@ class LargeHomeMoveTest {
             softly.assertThat(moved.sentBytes())
                     .as("the bytes between the nodes")
                     .isLessThan(HOME_BYTES / 100);
-            softly.assertThat(moved.took().minus(plain.took()))
-                    .as("the time that the move adds")
-                    .isLessThanOrEqualTo(MAX_DELAY);
+            if (Timings.ARE_CHECKED)
+                softly.assertThat(moved.took().minus(plain.took()))
+                        .as("the time that the move adds")
+                        .isLessThanOrEqualTo(MAX_DELAY);
             softly.check(() -> checkEarlierVersion(gateway, home, moved.node()));
             softly.check(() -> checkFiles(home));
             softly.assertAll();

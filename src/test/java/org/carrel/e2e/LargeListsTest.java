@@ -144,7 +144,7 @@ class LargeListsTest {
         startSessions(SESSIONS / 10 + 1, SESSIONS);
         Work many = observeAdministration(SESSIONS);
         assertThat(many.elements()).isLessThanOrEqualTo(MAX_GROWTH * few.elements());
-        assertThat(many.cpuMillis()).isLessThanOrEqualTo(MAX_GROWTH * few.cpuMillis());
+        if (Timings.ARE_CHECKED) assertThat(many.cpuMillis()).isLessThanOrEqualTo(MAX_GROWTH * few.cpuMillis());
     }
 
     private void startSessions(int first, int last) throws Exception {

@@ -87,7 +87,7 @@ class SessionCostTest {
                     median(many.stream().map(Cost::startMillis)));
             print("a stop", stopFew, stopMany);
             print("an idle session-minute", idleFew, idleMany);
-            assertThat(stopMany / stopFew).isLessThanOrEqualTo(MAX_STOP_RATIO);
+            if (Timings.ARE_CHECKED) assertThat(stopMany / stopFew).isLessThanOrEqualTo(MAX_STOP_RATIO);
         }
     }
 
