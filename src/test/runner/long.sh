@@ -8,12 +8,17 @@
 
 KEYCLOAK_VERSION=26.4.0
 KEYCLOAK_START_SECONDS=300
+CLUSTERS=/var/tmp
+# The directory of a cluster that several scenarios of a series use. The first one starts it, and the series stops it.
+SHARED_CLUSTER=${CARREL_TEST_SHARED_CLUSTER:-}
+unset CARREL_TEST_SHARED_CLUSTER # A Carrel that inherited this variable would warn about an unknown setting.
 
 list_scenarios() {
-    echo 'Run a scenario with: ./carrel test --long NAME [--small] [KEY=VALUE]...'
-    echo 'Run them all with:   ./carrel test --long all [--jobs=N] [KEY=VALUE]...'
+    echo 'Run a scenario with:        ./carrel test --long NAME [--small] [KEY=VALUE]...'
+    echo 'Run the release check with: ./carrel test --long all|GROUP... [--jobs=N] [KEY=VALUE]...'
     echo
     describe_scenarios
+    describe_groups
 }
 
 describe_scenarios() {
@@ -39,6 +44,9 @@ find_scenario() { # $1: name
 }
 
 typed_parameters() { printf %s "$parameters" | sed 's/-Dcarrel\.//g'; }
+
+# Prints the value of a parameter, or nothing.
+parameter() { printf %s "$parameters" | sed -n "s/.* -Dcarrel[.]$1=\\([^ ]*\\).*/\\1/p"; } # $1: key
 
 # A series (series.sh) has already installed the common packages and built everything.
 is_in_series() { [ -n "$SERIES_LOGS" ]; }
@@ -111,7 +119,7 @@ from_each_release() { # the command, which gets from=DIRECTORY as its last argum
 # The bug is planted in a copy of the last commit.
 with_each_planted_bug() { # the command, which also gets from=DIRECTORY, faults=FAULT and expect=VIOLATION
     need_packages patch
-    selected=$(printf %s "$parameters" | sed -n 's/.* -Dcarrel\.planted=\([^ ]*\).*/\1/p')
+    selected=$(parameter planted)
     bugs=$ROOT/src/test/sim/mutants/faults
     [ "$selected" = all ] || [ -f "$bugs/$selected.patch" ] || die "there is no bug named \"$selected\" in $bugs"
     for bug in "$bugs"/*.patch; do
@@ -198,11 +206,14 @@ need_rstudio() {
     need_parameter rstudio 'the path of rserver. Install RStudio Server from Posit first; no package registry has it'
 }
 
-# Installs the real editors, and runs a command with their paths as further arguments. RStudio is required unless the
-# parameter `editors` selects from jupyterlab, notebook, vscode and rstudio.
+# Installs the real editors, and runs a command with their paths as further arguments. The parameter `editors` selects
+# from jupyterlab, notebook, vscode and rstudio.
 with_editors() {
     need_root
-    case $parameters in *' -Dcarrel.editors='*) ;; *) need_rstudio ;; esac
+    if [ -z "$(parameter editors)$(parameter rstudio)" ]; then
+        say 'leaving out RStudio; to include it, supply rstudio=PATH_OF_RSERVER'
+        set -- "$@" editors=jupyterlab,notebook,vscode
+    fi
     need_packages node-xterm python3-ipykernel python3-pip r-base-dev r-recommended
     need_conda code-server code-server
     "$@" "workbench=$CACHE/workbench" "vscode=$CACHE/code-server/bin/code-server"
@@ -248,14 +259,14 @@ need_vetiver() {
     done
 }
 
-# The variable CARREL_TEST_GITHUB can name a mirror, or a directory that has the clones as OWNER/NAME.
+# The parameter `github` or CARREL_TEST_GITHUB can name a mirror, or a directory that has the clones as OWNER/NAME.
 need_from_github() { # $1: conda environment, $2: OWNER/NAME@REVISION; then the command that installs a directory
-    environment=$CACHE/$1 project=$2
+    environment=$CACHE/$1 project=$2 github=$(parameter github)
     shift 2
     [ ! -f "$environment/.${project#*/}" ] || return 0
     checkout=$(mktemp -d)
     with_progress "downloading $project" "$RESULTS/github.log" \
-        git clone -q "${CARREL_TEST_GITHUB:-https://github.com}/${project%@*}" "$checkout"
+        git clone -q "${github:-https://github.com}/${project%@*}" "$checkout"
     git -C "$checkout" checkout -q "${project#*@}"
     # rsconnect refuses to publish an app with an R package that names no repository.
     [ ! -f "$checkout/DESCRIPTION" ] || echo 'Repository: CRAN' >>"$checkout/DESCRIPTION"
@@ -331,8 +342,9 @@ start_cluster() { # kubernetes, slurm or both
         *) die "there is no engine named \"$engine\"; use kubernetes or slurm" ;;
         esac
     done
-    cluster=$(mktemp -u /var/tmp/carrel.XXXXXX)
+    cluster=${SHARED_CLUSTER:-$(new_cluster_path)}
     trap stop_cluster EXIT
+    [ ! -x "$cluster/bin/java" ] || return 0
     with_progress "starting $*" "$RESULTS/cluster.log" "$ROOT/src/test/engines/cluster" start "$cluster" "$@"
     # Only the test JVM enters the cluster, because the runner may need the network.
     install -D /dev/stdin "$cluster/bin/java" <<END
@@ -341,10 +353,12 @@ exec "$ROOT/src/test/engines/cluster" run "$cluster" "$JAVA_HOME/bin/java" "\$@"
 END
 }
 
-# Runs a command in a new cluster of each engine, or only of the one that the parameter `engine` names.
+new_cluster_path() { mktemp -u "$CLUSTERS/carrel.XXXXXX"; }
+
+# Runs a command in a cluster of each engine, or only of the one that the parameter `engine` names.
 on_each_engine() { # the command, which gets engine=NAME as its last argument
     "$ROOT/carrel" build
-    selected=$(printf %s "$parameters" | sed -n 's/.* -Dcarrel\.engine=\([^ ]*\).*/\1/p')
+    selected=$(parameter engine)
     for each_engine in ${selected:-kubernetes slurm}; do
         start_cluster "$each_engine"
         "$@" "engine=$each_engine"
@@ -357,7 +371,7 @@ stop_cluster() {
     [ -d "$cluster" ] || return 0
     mkdir -p "$RESULTS/cluster"
     (cd "$cluster" && cp -r --parents ./*/log "$RESULTS/cluster") || say 'could not copy all logs of the cluster'
-    "$ROOT/src/test/engines/cluster" stop "$cluster"
+    [ -n "$SHARED_CLUSTER" ] || "$ROOT/src/test/engines/cluster" stop "$cluster"
     cluster=''
 }
 

@@ -10,6 +10,8 @@
 . "$ROOT/src/test/runner/report.sh"
 # shellcheck source=src/test/runner/long.sh
 . "$ROOT/src/test/runner/long.sh"
+# shellcheck source=src/test/runner/selection.sh
+. "$ROOT/src/test/runner/selection.sh"
 # shellcheck source=src/test/runner/series.sh
 . "$ROOT/src/test/runner/series.sh"
 
@@ -29,10 +31,11 @@ test_usage() {
     cat <<'END'
 usage: ./carrel test [OPTION]...                Run the default tier: the fast tests and, as root, one whole journey.
        ./carrel test CLASS[#METHOD]...          Compile what has changed, and run the named tests.
-       ./carrel test --long                     List the long scenarios.
+       ./carrel test --long                     List the long scenarios and their groups.
        ./carrel test --long NAME [KEY=VALUE]... Run a long scenario. KEY=VALUE overrides one of its parameters.
        ./carrel test --long NAME NAME...        Run several long scenarios, and print one table.
-       ./carrel test --long all [KEY=VALUE]...  Run every scenario at its smallest size, unless it has passed on this code.
+       ./carrel test --long all [KEY=VALUE]...  Run the release check, except the parts that have passed with the same inputs.
+       ./carrel test --long GROUP...            Do the same for some of its groups.
 
   --compile      Only compile the program and the tests.
   --quick        Run only the fast tests that need no other programs.
@@ -40,7 +43,7 @@ usage: ./carrel test [OPTION]...                Run the default tier: the fast t
   --rest         Run the part of --full that is not in the default tier.
   --small        Run a long scenario at its smallest size.
   --jobs=N       Run N long scenarios at a time (default: 1). With more than one per core, tests time out.
-  --keep-passed  With --long all, also skip the scenarios that passed on other code.
+  --keep-passed  In the release check, also skip the parts that passed before their files changed.
   --no-install   Install nothing. A missing package fails the run.
   --require-all  Fail instead of skipping a test that cannot run on this machine (default for root).
   -DKEY=VALUE    Set a system property in the tests' JVMs.
@@ -61,7 +64,8 @@ run_tests() {
     export JAVA_HOME="$JDK" PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1
     case $tier/$names in
     compile/) compile_tests ;;
-    long/all | long/*,*) run_series ;;
+    long/*,*) run_series ;;
+    long/*) if is_group "$names"; then run_series; else with_machine_lock run_long; fi ;;
     *) with_machine_lock "run_$tier" ;;
     esac
 }
@@ -100,6 +104,7 @@ compile_tests() { is_in_series || with_build_lock compile_classes --tests; }
 
 read_test_options() {
     tier=default names='' parameters='' small='' install=yes require_all='' jobs=1 keep_passed=''
+    [ -z "${CARREL_TEST_GITHUB:-}" ] || parameters=" -Dcarrel.github=$CARREL_TEST_GITHUB"
     for argument; do
         case $argument in
         --compile | --quick | --full | --rest | --long)
@@ -121,7 +126,7 @@ read_test_options() {
     done
     [ -z "$small" ] || [ "$tier" = long ] || die '--small is only valid with --long'
     [ "$jobs" = 1 ] || [ "$tier" = long ] || die '--jobs is only valid with --long'
-    [ -z "$keep_passed" ] || [ "$tier/$names" = long/all ] || die '--keep-passed is only valid with --long all'
+    [ -z "$keep_passed" ] || is_group "${names%%,*}" || die '--keep-passed is only valid with --long all or a group'
     case $tier/$names in
     long/* | */) ;;
     default/*) tier=named ;;
@@ -158,7 +163,7 @@ test_scripts() {
     if [ -n "$require_all" ] || { have shellcheck && have npm; }; then sh src/test/sh/lint-test.sh || return 1; fi
     if have dpkg-deb; then sh src/test/sh/package-test.sh || return 1
     else say 'skipped the package tests: they require dpkg-deb'; fi
-    sh src/test/sh/build-test.sh && sh src/test/sh/carrel-script-test.sh
+    sh src/test/sh/series-test.sh && sh src/test/sh/build-test.sh && sh src/test/sh/carrel-script-test.sh
 }
 
 # Runs test classes in JVMs that share the work (see TestWorker), and reports progress meanwhile.

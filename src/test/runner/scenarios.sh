@@ -2,18 +2,9 @@
 # The long scenarios. Each is a function `scenario_NAME` below a one-line comment, which `./carrel test --long` lists.
 # A test class or method that runs only in a scenario names it with @LongScenario; TiersTest checks both directions.
 # The functions used here are in long.sh. `size FULL SMALLEST` chooses by the option --small.
+# groups.sh gives each scenario its place in the release check. A scenario must not call another one, because its result
+# depends only on its own function.
 
-# These write files into the checkout and are not tests, so `--long all` leaves them out.
-RECORDERS='record-release survival-picture'
-# With --jobs, the scenarios of one line run one after the other. They share the machine's swap, the Debian systems in
-# the cache, a port or a conda environment, or they would overload the machine together.
-SERIAL='editors editor-settings editor-tools ordinary-week sleep swap full-node random-faults
-kubernetes kubernetes-contract kubernetes-guide engine-churn engine-jobs engines-mixed
-package tutorial tutorial-hardened setup from-jupyterhub
-rstudio rstudio-class rstudio-drain
-pins pin-chain'
-# These compare times or CPU use, or must meet timeouts under emulation, so nothing else may run beside them.
-ALONE='arm64 balance class-start cluster-burst engine-overhead growth rserve-queue university warm-sessions'
 # Other names of scenarios, as NAME:SCENARIO.
 MERGED='booted-memory:booted-service homework:ordinary-week nbgitpuller:jupyterlab rolling-upgrade:upgrades'
 
@@ -33,7 +24,7 @@ scenario_starter_sleep() { only_long junit StarterSleepTest; }
 
 # Upgrade one node 20 times under 50 open pages, and each of three nodes five times while their sessions are in use.
 scenario_upgrades() {
-    junit UpgradePagesTest,HotRestartTest "pages=$(size 50 2)" "rounds=$(size 20 1)"
+    [ -n "$small" ] || junit UpgradePagesTest,HotRestartTest pages=50 rounds=20 # CI runs the smallest size.
     junit RollingUpgradeTest nodes=3 "rounds=$(size 5 1)"
 }
 
@@ -95,9 +86,13 @@ scenario_network_outage() { junit NetworkBlipTest "blip=$(size 60 20)"; }
 
 # Start nodes at the same time, kill and pause them, and partition the network.
 scenario_membership() {
-    junit ColdStartModelTest "rounds=$(size 1000 60)"
-    junit ColdStartTest "rounds=$(size 10 1)"
-    junit MembershipTest,PartitionTest "rounds=$(size 6 1)" "cut=$(size 60 15)"
+    if [ -n "$small" ]; then
+        only_long junit MembershipTest # CI runs the other tests at their smallest size.
+        return
+    fi
+    junit ColdStartModelTest rounds=1000
+    junit ColdStartTest rounds=10
+    junit MembershipTest,PartitionTest rounds=6 cut=60
 }
 
 # Apply settings and apps to three nodes through a partition, a conflict, a rollback and a restore.
@@ -169,7 +164,10 @@ scenario_rserve_clients() { junit FrontClientsTest "doubles=$(size 40000000 4000
 scenario_rserve_queue() { junit FrontWaitsTest "front.waits=$(size 600 60)"; }
 
 # Check the usage ledger against 12 simulated months and a real run of ten minutes.
-scenario_ledger() { junit LedgerMonthTest,LedgerRunTest "months=$(size 12 1)" "seconds=$(size 600 40)"; }
+scenario_ledger() {
+    [ -n "$small" ] || junit LedgerMonthTest months=12 # CI simulates one month.
+    junit LedgerRunTest "seconds=$(size 600 40)"
+}
 
 # Measure how costs grow with size. only=homes,sign-ins,stops,traffic,commands,visits,workloads selects parts.
 scenario_growth() {
@@ -304,7 +302,7 @@ scenario_demo() {
     junit DemoSamplesTest
 }
 
-# Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
+# Check the contract of the editors in Chromium. rstudio=PATH_OF_RSERVER adds RStudio. editors= and origin= select a part.
 scenario_editors() {
     with_editors junit SecretsPageTest,EditorContractTest,UnsavedTextTest || return
     # A content host needs a server without a wildcard domain.
@@ -466,15 +464,19 @@ scenario_report_outputs() {
     junit ReportOutputsTest
 }
 
-# Receive the emails that blastula and Quarto write for runs with parameters. Supply blastula=SOURCE.
+# Receive the emails that Quarto writes for runs with parameters. blastula=SOURCE_PACKAGE adds those of blastula.
 scenario_report_email() {
     need_root
-    need_parameter blastula 'the path of its source package from CRAN, or of a checkout; conda-forge does not have it'
     need_conda kinds-quarto quarto
     need_conda report-mail-r r-base=4.4 r-commonmark r-dplyr r-getpass r-here r-httr r-rmarkdown r-stringr r-uuid
-    blastula=${parameters##* -Dcarrel.blastula=}
-    with_progress 'installing blastula' "$RESULTS/blastula.log" "$CACHE/report-mail-r/bin/R" CMD INSTALL "${blastula%% *}"
     link_into_opt
+    blastula=$(parameter blastula)
+    if [ -z "$blastula" ]; then
+        say 'leaving out blastula; to include it, supply blastula=PATH with its source package or a checkout'
+        junit ReportEmailTest#'quarto_*' "r=$CACHE/report-mail-r"
+        return
+    fi
+    with_progress 'installing blastula' "$RESULTS/blastula.log" "$CACHE/report-mail-r/bin/R" CMD INSTALL "$blastula"
     junit ReportEmailTest "r=$CACHE/report-mail-r"
 }
 

@@ -306,7 +306,7 @@ has_test_runner() { # with stub checks, and stub workers of which one reports th
     echo 'missing_packages_of() { :; }' >>"$home/src/test/runner/packages.sh"
     touch "$home/src/test/java/ATest.java"
     for script in src/build/lint/run src/test/sh/lint-test.sh src/test/sh/package-test.sh src/test/sh/build-test.sh \
-        src/test/sh/carrel-script-test.sh; do
+        src/test/sh/series-test.sh src/test/sh/carrel-script-test.sh; do
         printf '#!/bin/sh\necho "seen: %s $*"\n' "$script" >"$home/$script"
         chmod +x "$home/$script"
     done
@@ -419,44 +419,6 @@ test_scenarios() {
     grep -F ClientDisconnectTest "$home/worker-arguments" | grep -F -- '-Dcarrel.vanish=10000'
     "$home/carrel" test --long vanishing-clients vanish=7
     grep -- '-Dcarrel.vanish=10000 .*-Dcarrel.vanish=7' "$home/worker-arguments"
-}
-has_series() { # with scenarios that pass, fail until $box/elsewhere/fixed exists, and lack a parameter
-    has_test_runner
-    export CARREL_TEST_CACHE="$HOME"
-    cat >"$home/src/test/runner/scenarios.sh" <<'END'
-RECORDERS=recorder SERIAL='good broken' ALONE=needy MERGED=old:good
-scenario_needy() { need_parameter key 'a key' && script test -f "$HOME/runs"; }
-scenario_good() { size full small >>"$HOME/runs" && script true; }
-scenario_broken() { [ ! -f "$HOME/hangs" ] || script sh -c 'echo $$ >~/pid; exec sleep 60'; script test -f "$HOME/fixed"; }
-scenario_recorder() { script false; }
-END
-}
-series_resumes() {
-    has_series
-    if "$home/carrel" test --long all --jobs=2 >"$HOME/table"; then return 1; fi
-    grep '^3 scenarios: 1 passed, 1 failed, 1 could not run$' "$HOME/table"
-    grep '^needy  *could not run .*needs the parameter key=' "$HOME/table"
-    touch "$HOME/fixed"
-    "$home/carrel" test --long all key=1
-    equal small "$(cat "$HOME/runs")"
-    echo two >"$home/src/main/A.java"
-    expect '3 passed (3 on other code' "$home/carrel" test --long all --keep-passed
-    expect '3 scenarios: 3 passed, 0 failed' "$home/carrel" test --long all key=1
-    expect '2 scenarios: 2 passed' "$home/carrel" test --long old broken
-    equal 'small small full' "$(xargs <"$HOME/runs")"
-}
-series_is_interrupted() {
-    has_series
-    touch "$HOME/hangs"
-    "$home/carrel" test --long all >"$HOME/table" &
-    until [ -s "$HOME/pid" ]; do kill -0 $!; sleep 0.1; done
-    expect 'another series' "$home/carrel" test --long all
-    kill $!
-    fails wait $!
-    grep '1 passed, 0 failed, 0 could not run, 2 not finished' "$HOME/table"
-    fails grep -q sleep "/proc/$(cat "$HOME/pid")/cmdline"
-    CARREL_TEST_SCENARIO_LIMIT=1s expect 'did not end within 1s' "$home/carrel" test --long all
-    equal small "$(cat "$HOME/runs")"
 }
 
 has_sources() {
@@ -646,8 +608,6 @@ it 'a failed test shows its trace, its log and the command that repeats it' test
 it 'skipped tests are named with the reason' test_skips
 it 'a run without any test fails, and shows the errors of the build' test_none_ran
 it 'long scenarios are listed, and run by name with their parameters' test_scenarios
-it 'all scenarios make one table, and those that passed on the same code are not repeated' series_resumes
-it 'an interrupted series stops its scenario and keeps its results' series_is_interrupted
 it 'a release runs without Maven, from its own place' release_runs
 it 'a release runs with a JRE, but a checkout needs a JDK' release_runs_with_a_jre
 it 'in a release, build prepares the quick start' release_prepares
