@@ -61,7 +61,7 @@ export async function sendBatch({ method, path, value, body, continueAfter }, ro
 }
 
 /**
- * During an upgrade, the request may reach a gateway that has no batches.
+ * COMPAT(0.17.0): During an upgrade, the request may reach a gateway that has no batches.
  * @param {unknown} error
  */
 function ignoreMissing(error) {

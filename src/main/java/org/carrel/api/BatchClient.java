@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.carrel.base.json.Json;
 
-/// Applies an operation without a request body to many rows, in one request (ADR 156). A server of 0.17.0 has no
-/// batches, and gets one request for each row.
+/// Applies an operation without a request body to many rows, in one request (ADR 156). COMPAT(0.17.0): A server of
+/// 0.17.0 has no batches, and gets one request for each row.
 /// @param batchPath `ApiProtocol.BATCH` or `ApiProtocol.PASSWORD_BATCH`
 /// @param path the path of a single request, with `{}` in the place of a row's value
 public record BatchClient(ApiClient client, String batchPath, String method, String path) {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param elsewhere true to start without waiting for unreachable nodes that may already run the session
 /// @param fresh true to delete the workspace that an earlier session with this name has saved
 /// @param safe true to start an editor without the user's own settings, packages and saved workspace
-@JsonInclude(JsonInclude.Include.NON_NULL) // An older server refuses a field that it does not know, even a null.
+// COMPAT(0.17.0): An older server refuses a field that it does not know, even a null.
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record StartRequest(
         @Nullable String app,
         @Nullable String name,

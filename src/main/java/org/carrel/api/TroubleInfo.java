@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// @param about the alert's category; see `AlertType`
 /// @param what a sentence that describes the problem
 /// @param next the recommended action
-/// @param key the kind of alert. This field and the following ones are null in the response of an earlier version
+/// @param key the kind of alert. COMPAT(0.10.0): This field and the following ones are null in the response of an
+///     earlier version
 /// @param values the values of the placeholders in the kind's text
 /// @param severity `warning` or `error`
 public record TroubleInfo(

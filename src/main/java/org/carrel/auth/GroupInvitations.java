@@ -11,8 +11,8 @@ import org.carrel.cluster.store.ReplicatedStore;
 /// Each link has a serial number. A revocation covers all numbers known so far, and a new link gets a number above all
 /// revoked ones. This order does not depend on the nodes' clocks.
 ///
-/// Serial numbers stay close to the time in milliseconds, because earlier Carrel versions put that time into their
-/// links.
+/// COMPAT(c597d6f5): Serial numbers stay close to the time in milliseconds, because earlier Carrel versions put that
+/// time into their links.
 public final class GroupInvitations {
     private static final int MAX_GROUPS = 100_000;
     private static final int KEY_LENGTH = 17;
@@ -58,7 +58,8 @@ public final class GroupInvitations {
         return serial <= records.get(keyOf(group)).orElse(Serials.NONE).revoked;
     }
 
-    /// Returns the stored records. Each key is a digest of a group's name, as in earlier Carrel versions.
+    /// Returns the stored records. COMPAT(c597d6f5): Each key is a digest of a group's name, as in earlier Carrel
+    /// versions.
     public ReplicatedMap<Serials> records() {
         return records;
     }

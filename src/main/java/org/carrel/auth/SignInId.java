@@ -10,7 +10,8 @@ import java.util.OptionalLong;
 /// 3. 186 random bits.
 /// 4. Optionally, the mark of a `ProviderSession`.
 ///
-/// The first three parts take 43 characters. Earlier Carrel versions made all 43 random, and accept no other length.
+/// The first three parts take 43 characters. COMPAT(c597d6f5): Earlier Carrel versions made all 43 random, and accept
+/// no other length.
 final class SignInId {
     private static final String PREFIX = "after";
     private static final int DIGITS = 7;

@@ -11,7 +11,7 @@ import org.carrel.domain.user.UserId;
 
 /// A token in the replicated store, where its key is the token's SHA-256 digest.
 /// @param user the owner's name when the token was created
-/// @param account the owner, or empty if an earlier version created the token
+/// @param account the owner, or empty if an earlier version created the token. COMPAT(c597d6f5)
 /// @param key the key of a client that signs its requests, in the format of `ClientKey`
 /// @param revoked whether the token is permanently revoked. The record is kept until the token would have expired, so
 ///     that no node can restore the token
@@ -28,8 +28,8 @@ public record TokenRecord(
         require(!expires.isAfter(created.plus(Tokens.MAX_LIFETIME)), "a token's lifetime must be at most 365 days");
     }
 
-    /// Merges two records of the same token. Fields may be missing, because earlier versions replicate a token
-    /// without its account, its key and any scopes that they do not know.
+    /// Merges two records of the same token. COMPAT(c597d6f5): Fields may be missing, because earlier versions
+    /// replicate a token without its account, its key and any scopes that they do not know.
     TokenRecord merged(TokenRecord other) {
         boolean same = user.equals(other.user)
                 && created.equals(other.created)

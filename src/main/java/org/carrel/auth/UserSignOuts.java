@@ -11,8 +11,8 @@ import org.carrel.domain.user.Owner;
 /// A replicated record of the times when one user signed out from all browsers.
 ///
 /// Each sign-out has a sequence number. A new sign-in stores the highest number that its gateway knows (see
-/// `SignInId`). Any sign-out with a higher number ends that sign-in, regardless of the nodes' clocks. Sign-ins from
-/// earlier Carrel versions have no number, and are compared by time.
+/// `SignInId`). Any sign-out with a higher number ends that sign-in, regardless of the nodes' clocks.
+/// COMPAT(c597d6f5): Sign-ins from earlier Carrel versions have no number, and are compared by time.
 ///
 /// A sign-out can exempt the sign-in that requested it. Both maps are keyed by the digest of the exempt sign-in's ID,
 /// or by `""` for no exemption. Each map needs only its two highest entries, because a sign-in is exempt from at most
@@ -35,7 +35,7 @@ public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds)
         seconds = twoHighest(seconds);
     }
 
-    /// Returns the key of a user's record. Earlier versions identify the user by the same digest.
+    /// Returns the key of a user's record. COMPAT(c597d6f5): Earlier versions identify the user by the same digest.
     static String keyOf(Owner user) {
         return digest(user.value());
     }

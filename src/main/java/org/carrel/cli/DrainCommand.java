@@ -76,7 +76,7 @@ abstract class DrainCommand extends ApiCommand {
                     println("These users cannot start apps that save files while " + name + " is drained:");
                 drain.waiting().forEach(this::print);
             } catch (IOException failed) {
-                // A server of version 0.17.0 lacks the route.
+                // COMPAT(0.17.0): A server of version 0.17.0 lacks the route.
                 if (failed instanceof ApiException refusal && (refusal.status() == 404 || refusal.status() == 405))
                     return;
                 printlnError(Formatting.clean("Could not list the users who have to wait: " + failed.getMessage()));

@@ -46,7 +46,7 @@ public interface Node {
     WrittenFiles writtenFiles() throws IOException;
 
     /// Returns some of the app's files that have changed since a running session on the node made its working copy.
-    /// The call fails on Carrel 0.10.0 and earlier.
+    /// COMPAT(0.10.0): The call fails on Carrel 0.10.0 and earlier.
     List<String> changedOriginals(AppId app) throws IOException, InterruptedException;
 
     /// Starts or stops draining the node. Existing sessions keep running.

@@ -281,7 +281,7 @@ final class AppsDirectory {
     }
 
     /// Returns whether the directory becomes an app of its own, even if an app in the settings file already uses
-    /// its files. This preserves the behavior of earlier Carrel releases.
+    /// its files. COMPAT(c597d6f5): This preserves the behavior of earlier Carrel releases.
     private static boolean isExplicitApp(Path child) {
         ShinyFiles.Kind kind = ShinyFiles.in(child).kind();
         return AppId.isWellFormed(child.getFileName().toString())

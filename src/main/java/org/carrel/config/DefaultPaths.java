@@ -46,8 +46,8 @@ public record DefaultPaths(Path settings, Path state, Path run) {
         String homeVariable = environment.getOrDefault("HOME", "");
         if (!homeVariable.startsWith("/")) return legacy;
         Path preferred = Path.of(homeVariable).resolve(fallback).resolve("carrel");
-        // Older versions used only the home directory in the password file, so keep using the files that they stored
-        // there.
+        // COMPAT(cd1a2a9): Older versions used only the home directory in the password file, so keep using the files
+        // that they stored there.
         return !Files.exists(preferred) && Files.exists(legacy) ? legacy : preferred;
     }
 

@@ -47,7 +47,8 @@ public final class InstallationDefaults {
         return state.resolve("defaults");
     }
 
-    /// Returns empty if no server has used the directory. Versions up to 0.10 did not record their defaults.
+    /// Returns empty if no server has used the directory. COMPAT(0.10.0): Versions up to 0.10 did not record their
+    /// defaults.
     private static Optional<Defaults> ofState(Path state) {
         try {
             return Optional.of(

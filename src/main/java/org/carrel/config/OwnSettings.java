@@ -94,7 +94,7 @@ final class OwnSettings {
         }
     }
 
-    /// Version 0.10.0 would reject the whole revision because of a boolean such as `True`.
+    /// COMPAT(0.10.0): Version 0.10.0 would reject the whole revision because of a boolean such as `True`.
     private Text shareValue(String key, Text text) {
         return loaded.isBooleanKey(key) ? text.with(text.value().toLowerCase(Locale.ROOT)) : text;
     }

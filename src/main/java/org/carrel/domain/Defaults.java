@@ -9,9 +9,9 @@ import java.util.List;
 /// To change a default for new installations, add a constant unless the latest one is still unreleased. Then declare
 /// the new default with `Setting.Builder.changedIn`.
 public enum Defaults {
-    /// The defaults of all versions up to 0.10.
+    /// COMPAT(0.10.0): The defaults of all versions up to 0.10.
     V0_10("0.10"),
-    /// Turns on `node.overcommit`, `notify.webhook-alerts` and `sessions.private-ports`.
+    /// COMPAT(0.17.0): Turns on `node.overcommit`, `notify.webhook-alerts` and `sessions.private-ports`.
     V0_11("0.11"),
     /// Turns on `homes.replicas.limit-snapshots`, `sessions.disk-guard`, `sessions.editor-settings`,
     /// `sessions.http-proxy`, `sessions.previews` and `sessions.private-tmp`. This set is not released yet.

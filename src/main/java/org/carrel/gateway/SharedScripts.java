@@ -68,6 +68,7 @@ final class SharedScripts {
     }
 
     /// A load balancer could send the redirected request to a gateway that does not know the address.
+    /// COMPAT(0.10.0): An older gateway does not serve shared scripts.
     private boolean hasOlderGateway() {
         return MinimumVersion.V0_11.isMissedByAGateway(parts.views.current());
     }

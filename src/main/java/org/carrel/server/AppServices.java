@@ -106,7 +106,8 @@ public final class AppServices {
         Addresses addresses = fixedAddresses.with(configured.services());
         if (contentHost.isEmpty()) return addresses;
         ContentHost host = contentHost.get();
-        // An older gateway rejects the name. This gateway still accepts it, so that a certificate can be validated.
+        // COMPAT(0.17.0): An older gateway rejects the name. This gateway still accepts it, so that a certificate can
+        // be validated.
         return addresses.with(
                 hasOlderGateway.getAsBoolean() ? new ContentHost(host.name(), host.portal(), Set.of()) : host);
     }

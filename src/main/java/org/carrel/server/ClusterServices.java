@@ -100,7 +100,7 @@ public final class ClusterServices implements AutoCloseable {
     private final Settings settings;
     private final InitialSync initialSync;
     private final BooleanSupplier hasRespondingPeers;
-    /// Reports whether any other node runs an earlier Carrel version that has no replicated store.
+    /// COMPAT(c597d6f5): Reports whether any other node runs an earlier Carrel version that has no replicated store.
     private final Peers legacyPeers;
     private final Optional<SessionTransport> transport;
 
@@ -287,8 +287,8 @@ public final class ClusterServices implements AutoCloseable {
         return me;
     }
 
-    /// Synchronizes one type of record with the node metadata, where earlier Carrel versions store such records.
-    /// Does nothing unless this node is a gateway.
+    /// COMPAT(c597d6f5): Synchronizes one type of record with the node metadata, where earlier Carrel versions store
+    /// such records. Does nothing unless this node is a gateway.
     public void reconcileLegacyMetadata(LegacyMetadata.Part part) {
         if (isGateway()) closer.add(new LegacyMetadata(List.of(part), views, legacyPeers));
     }

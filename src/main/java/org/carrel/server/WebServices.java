@@ -84,6 +84,7 @@ public final class WebServices {
                 node.apps.configured,
                 banners,
                 node.apps::hasEngines,
+                // COMPAT(0.17.0): An older gateway does not serve web files at versioned paths.
                 () -> MinimumVersion.V0_18.mayBeMissedByAGateway(cluster.views.current()),
                 tabs);
         responses = new PageResponses(writer, node.users.auth.csrf(), node.users.statuses);

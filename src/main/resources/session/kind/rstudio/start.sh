@@ -8,7 +8,7 @@ shift 5
 carrel_base=${0%/*}
 export CARREL_RSTUDIO_TMP="$carrel_base/tmp/rstudio"
 
-# Without root, Carrel 0.10.0 had one state for all apps. The first app that starts keeps that state.
+# COMPAT(0.10.0): Without root, Carrel 0.10.0 had one state for all apps. The first app that starts keeps that state.
 state_directory() (
     own=$HOME/.local/share/$carrel_state shared=$HOME/.local/share/$carrel_shared
     if [ -n "$carrel_shared" ] && [ -d "$shared/sessions" ] && [ ! -d "$own" ]; then

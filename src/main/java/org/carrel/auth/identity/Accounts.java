@@ -54,14 +54,14 @@ public interface Accounts {
         return false;
     }
 
-    /// Returns the account that had the name at the given time. Use this method for data from earlier Carrel
-    /// versions, which stored only names.
+    /// Returns the account that had the name at the given time. COMPAT(c597d6f5): Use this method for data from earlier
+    /// Carrel versions, which stored only names.
     default AccountId idAt(UserId name, Instant time) {
         return idOf(name);
     }
 
     /// Returns the current name of the account's user. Use this method for everything that was granted to the
-    /// account. Only a hand-over by Carrel 0.17.0 or earlier leads to another person (docs/adr/0136).
+    /// account. COMPAT(0.17.0): Only a hand-over by Carrel 0.17.0 or earlier leads to another person (docs/adr/0136).
     ///
     /// An account's name can change if a network partition has produced two accounts with the same name.
     /// @return empty if the account was removed, or has not been replicated to this node yet
@@ -99,8 +99,9 @@ public interface Accounts {
         return ownerOf(account).filter(name::equals).isPresent();
     }
 
-    /// Records user names that occur in data from an earlier Carrel version. A name without an account belonged to
-    /// someone who has since left the users file. A new user with that name must not inherit the data.
+    /// COMPAT(c597d6f5): Records user names that occur in data from an earlier Carrel version. A name without an
+    /// account belonged to someone who has since left the users file. A new user with that name must not inherit the
+    /// data.
     default void noteUsed(Collection<UserId> names) {}
 
     /// Returns a counter that increases whenever a result may have changed.

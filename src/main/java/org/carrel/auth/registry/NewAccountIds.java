@@ -11,8 +11,8 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 
-/// Generates the IDs of new accounts. An ID is derived from fields that earlier Carrel versions also store, so
-/// replication through an older node preserves the ID.
+/// Generates the IDs of new accounts. COMPAT(c597d6f5): An ID is derived from fields that earlier Carrel versions also
+/// store, so replication through an older node preserves the ID.
 ///
 /// For a user of an identity provider, every gateway derives the same ID. Two simultaneous first sign-ins therefore
 /// create only one account. For other users, random digits in the creation time make the ID unique.

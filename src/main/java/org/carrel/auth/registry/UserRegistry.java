@@ -97,8 +97,8 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     /// @param account the account, or empty if the user is not allowed to sign in
     private record Entry(RegisteredUser user, Optional<Account> account) {}
 
-    /// @param ownedOnly true if the heir gets only what the account owned. Null if the heir takes the account's
-    ///     place in everything, as in all records of Carrel 0.17.0 and earlier
+    /// @param ownedOnly true if the heir gets only what the account owned. COMPAT(0.17.0): Null if the heir takes the
+    ///     account's place in everything, as in all records of Carrel 0.17.0 and earlier
     record HandOver(Latest<AccountId> heir, @Nullable Boolean ownedOnly) implements Edited {
         HandOver merged(HandOver other) {
             return new HandOver(heir.merged(other.heir), includesGrants() ? other.ownedOnly : ownedOnly);
@@ -457,7 +457,7 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         listeners.forEach(Runnable::run);
     }
 
-    /// Builds the user's `Account`, with the same stamp that earlier Carrel versions compute.
+    /// COMPAT(c597d6f5): Builds the user's `Account`, with the same stamp that earlier Carrel versions compute.
     ///
     /// The stamp keeps a sign-in from being valid for a later account with the same name. Even the same password
     /// gives a different stamp, because each password hash has a random salt.

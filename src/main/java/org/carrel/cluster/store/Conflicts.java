@@ -55,7 +55,8 @@ public final class Conflicts implements AlertSource {
                             + " when the right is granted again, or after three days")
             .per("field", "name")
             .clusterWide();
-    /// Stands for the revision of a revocation or deletion. No field has it, so 0.17.0 shows no alert for it.
+    /// Stands for the revision of a revocation or deletion. COMPAT(0.17.0): No field has it, so 0.17.0 shows no alert
+    /// for it.
     private static final long REMOVAL = Long.MAX_VALUE;
 
     /// @param winner the revision of the value that was kept, or `REMOVAL`

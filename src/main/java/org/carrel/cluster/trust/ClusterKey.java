@@ -161,6 +161,7 @@ public final class ClusterKey {
                 for (List<?> name : names)
                     if (name.get(1) instanceof String uri && uri.startsWith(Certificates.DEFAULTS_NAME))
                         return Optional.of(Defaults.of(uri.substring(Certificates.DEFAULTS_NAME.length())));
+            // COMPAT(0.10.0): The certificate of an older cluster does not name its defaults.
             return Optional.of(Defaults.V0_10);
         } catch (IOException | GeneralSecurityException unreadable) {
             return Optional.empty();

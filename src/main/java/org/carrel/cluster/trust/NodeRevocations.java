@@ -19,7 +19,7 @@ public record NodeRevocations(Map<String, Entry> entries) {
 
     static final NodeRevocations NONE = new NodeRevocations(Map.of());
 
-    /// @param word the signed decision, which is the part that earlier versions understand
+    /// @param word the signed decision, which is the part that earlier versions understand. COMPAT(c597d6f5)
     /// @param lifts the IDs of the revocations that a re-admission lifts
     /// @param signature the signature of the ID, the decision and `lifts`; empty if the entry comes from an earlier
     ///     version
@@ -35,7 +35,7 @@ public record NodeRevocations(Map<String, Entry> entries) {
                 .forEach(each -> Require.matching(ID, each, "a revocation ID")));
     }
 
-    /// Creates the record for a revocation or re-admission that came from an earlier Carrel version.
+    /// COMPAT(c597d6f5): Creates the record for a revocation or re-admission that came from an earlier Carrel version.
     public static NodeRevocations unordered(RevocationDecision word) {
         return new NodeRevocations(Map.of(idOfUnordered(word), new Entry(word, List.of(), Optional.empty())));
     }
@@ -55,8 +55,8 @@ public record NodeRevocations(Map<String, Entry> entries) {
 
     /// Returns whether a revocation has been lifted. Normally, a re-admission must name the revocation's ID.
     ///
-    /// Entries from earlier Carrel versions name no IDs, so among them the latest entry wins. Such an entry never
-    /// lifts a revocation that this version made.
+    /// COMPAT(c597d6f5): Entries from earlier Carrel versions name no IDs, so among them the latest entry wins. Such an
+    /// entry never lifts a revocation that this version made.
     private boolean isLifted(String id, Entry revocation) {
         if (entries.values().stream().anyMatch(other -> other.lifts().contains(id))) return true;
         if (revocation.signature().isPresent()) return false;
@@ -67,7 +67,8 @@ public record NodeRevocations(Map<String, Entry> entries) {
                                 && other.word().at() > revocation.word().at());
     }
 
-    /// Returns whether an entry from an older node is only a forwarded copy of an upgraded node's entry.
+    /// COMPAT(c597d6f5): Returns whether an entry from an older node is only a forwarded copy of an upgraded node's
+    /// entry.
     private boolean isEcho(Entry unordered) {
         return entries.values().stream()
                 .anyMatch(other -> other.signature().isPresent()

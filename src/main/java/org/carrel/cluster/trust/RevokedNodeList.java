@@ -33,7 +33,8 @@ public final class RevokedNodeList {
 
     /// A signed revocation or re-admission.
     /// @param name the node's name at that time, for display
-    /// @param at the time in milliseconds since the epoch; only earlier versions order decisions by it
+    /// @param at the time in milliseconds since the epoch; only earlier versions order decisions by it.
+    ///     COMPAT(c597d6f5)
     /// @param out true for a revocation, false for a re-admission
     /// @param signature the signature, in Base64
     public record RevocationDecision(NodeId node, String name, long at, boolean out, String signature) {

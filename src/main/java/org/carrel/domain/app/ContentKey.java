@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 public final class ContentKey {
     public static final String VARIABLE = "CONNECT_API_KEY";
     public static final String SERVER_VARIABLE = "CONNECT_SERVER";
-    /// Starts like a token, so that earlier versions refuse the key instead of passing it to an app. No token
-    /// contains a dot.
+    /// COMPAT(0.10.0): Starts like a token, so that earlier versions refuse the key instead of passing it to an app. No
+    /// token contains a dot.
     public static final String PREFIX = "carrel_content.";
 
     private static final Pattern KEY = Pattern.compile(Pattern.quote(PREFIX) + "[0-9a-f]+");

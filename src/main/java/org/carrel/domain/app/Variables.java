@@ -152,8 +152,8 @@ public record Variables(Map<String, Variable> byName) {
                 Message.of("variable.too-large", "the total size of the variables cannot exceed 32 KiB"));
     }
 
-    /// Erases the values that were set while another node removed their variables. This is a change of its own
-    /// and not part of the merge, so that nodes with 0.17.0 erase the values too.
+    /// Erases the values that were set while another node removed their variables. COMPAT(0.17.0): This is a change of
+    /// its own and not part of the merge, so that nodes with 0.17.0 erase the values too.
     public Variables withoutRemovedValues() {
         Map<String, Variable> next = new HashMap<>(byName);
         next.replaceAll((_, variable) -> variable.withoutRemovedValue());

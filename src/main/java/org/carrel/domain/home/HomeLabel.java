@@ -13,7 +13,7 @@ import org.carrel.domain.user.AccountId;
 
 /// The metadata of one copy of a home directory. The label is stored on the same disk as the files, but the user cannot
 /// change it. Replications, moves and backups include the label.
-/// @param account the owner's account. Empty for an unlabeled copy from an earlier Carrel version
+/// @param account the owner's account. COMPAT(c597d6f5): Empty for an unlabeled copy from an earlier Carrel version
 /// @param lineage the history of the home directory. Empty if the copy is unlabeled or never was the user's home. For
 ///     example, an app that keeps no files still leaves a directory on each node where it runs
 /// @param transfer the transfer that wrote this copy, if the copy is a replica

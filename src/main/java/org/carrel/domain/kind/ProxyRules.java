@@ -146,8 +146,8 @@ public record ProxyRules(
                 Set.of(directories));
     }
 
-    /// Returns whether the path is the workload's own sign-in page. The page is named like the sign-out path, so
-    /// the rules from an older node are enough to find it.
+    /// Returns whether the path is the workload's own sign-in page. COMPAT(0.17.0): The page is named like the sign-out
+    /// path, so the rules from an older node are enough to find it.
     public boolean isSignIn(String path) {
         return signOut.isPresent()
                 && signOut.get().replace("sign-out", "sign-in").equals(path);

@@ -25,8 +25,8 @@ public final class AbsentMembers {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Derives a node name such as `node-at-10-0-0-2` from an address. Older Carrel versions stored only the
-    /// addresses of cluster members.
+    /// Derives a node name such as `node-at-10-0-0-2` from an address. COMPAT(c597d6f5): Older Carrel versions stored
+    /// only the addresses of cluster members.
     public static NodeName nameAt(Candidate address) {
         String host = address.host().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
         String port = address.port() == Candidate.DEFAULT_PEER_PORT ? "" : "-" + address.port();

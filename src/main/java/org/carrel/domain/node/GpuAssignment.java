@@ -18,7 +18,7 @@ final class GpuAssignment {
                 .filter(entry -> entry.state().isLive())
                 .flatMap(entry -> entry.session().gpus().stream())
                 .collect(Collectors.toSet());
-        // A session that an earlier version started lists its GPUs by index instead of by name.
+        // COMPAT(cd1a2a9): A session that an earlier version started lists its GPUs by index instead of by name.
         return IntStream.range(0, gpus.size())
                 .filter(index -> !taken.contains(Integer.toString(index)))
                 .mapToObj(gpus::get)

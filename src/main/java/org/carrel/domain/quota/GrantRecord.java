@@ -12,8 +12,8 @@ public record GrantRecord(Grant grant, AccountId account, boolean revoked) {
         return new GrantRecord(grant, account, true);
     }
 
-    /// Merges two nodes' copies of the same grant. If both nodes imported the grant from an earlier Carrel version,
-    /// the copies can name different accounts.
+    /// Merges two nodes' copies of the same grant. COMPAT(c597d6f5): If both nodes imported the grant from an earlier
+    /// Carrel version, the copies can name different accounts.
     public GrantRecord merged(GrantRecord other) {
         int order = Comparator.comparing(GrantRecord::account)
                 .thenComparing(it -> it.grant().toString())

@@ -3,8 +3,8 @@ package org.carrel.domain.replication;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Counts the changes to each part of a replicated record. Earlier Carrel versions compare timestamps to find the newer
-/// copy. A count can serve as such a timestamp, because it grows with every local or merged change.
+/// Counts the changes to each part of a replicated record. COMPAT(c597d6f5): Earlier Carrel versions compare timestamps
+/// to find the newer copy. A count can serve as such a timestamp, because it grows with every local or merged change.
 /// @param parts for each part, the number of changes that each writer has made
 public record ChangeCounts(Map<String, Map<String, Long>> parts) {
     public static final ChangeCounts NONE = new ChangeCounts(Map.of());

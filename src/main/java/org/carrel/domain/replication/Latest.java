@@ -27,7 +27,7 @@ public record Latest<T>(
     private static final long MAX_SECONDS = 2_000_000_000;
 
     public Latest {
-        // Version 0.10.0 drops the ancestry, also from the values that it passes on.
+        // COMPAT(0.10.0): Version 0.10.0 drops the ancestry, also from the values that it passes on.
         replaced = Objects.requireNonNullElse(replaced, Ancestry.UNKNOWN);
     }
 
@@ -121,7 +121,7 @@ public record Latest<T>(
         return wasImported() || ancestry().equals(Ancestry.UNKNOWN);
     }
 
-    /// Each node imports an earlier version's change separately, possibly with another revision.
+    /// COMPAT(c597d6f5): Each node imports an earlier version's change separately, possibly with another revision.
     boolean wasImported() {
         return writer.startsWith(LegacyRevision.WRITER);
     }

@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// The revision number of one part of a record, as stored on nodes that run an earlier Carrel version.
+/// COMPAT(c597d6f5): The revision number of one part of a record, as stored on nodes that run an earlier Carrel
+/// version.
 ///
 /// When such a node is upgraded, it imports its old copy of the record. That copy may be long out of date. Changes made
 /// through this class therefore win over every imported copy up to this revision.

@@ -8,7 +8,7 @@ import java.util.Map;
 /// @param given whether the permission was ever granted
 /// @param revocations a counter for each writer that has revoked the permission. An odd value means that the writer's
 ///     last revocation is in force. An even value means that the revocation was lifted. A writer also counts
-///     its grants here, under a separate key. That count is even, so it has no effect on 0.17.0 either
+///     its grants here, under a separate key. COMPAT(0.17.0): That count is even, so it has no effect on 0.17.0 either
 public record Right(boolean given, Map<String, Long> revocations) {
     public static final Right NEVER_GIVEN = new Right(false, Map.of());
     public static final Right GIVEN = new Right(true, Map.of());
@@ -37,8 +37,8 @@ public record Right(boolean given, Map<String, Long> revocations) {
         return new Right(true, counters);
     }
 
-    /// Returns whether `other` is in force after a change that this copy has not received. Imported counters
-    /// are ignored, because each node imports an earlier version's change separately.
+    /// Returns whether `other` is in force after a change that this copy has not received. COMPAT(c597d6f5): Imported
+    /// counters are ignored, because each node imports an earlier version's change separately.
     public boolean lacksGrantOf(Right other) {
         return other.inForce()
                 && other.revocations.entrySet().stream()

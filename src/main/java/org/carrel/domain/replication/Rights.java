@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 /// a right while another grants it, the revocation wins.
 /// @param members the rights by name. Revoked rights stay in the map, so that a node with outdated data cannot restore
 ///     them
-/// @param others the revocations for all names that are not in `members`. For example, an earlier Carrel version sends
-///     a complete list of rights. That list must also revoke rights that this node has never seen
+/// @param others the revocations for all names that are not in `members`. COMPAT(c597d6f5): For example, an earlier
+///     Carrel version sends a complete list of rights. That list must also revoke rights that this node has never seen
 public record Rights(Map<String, Right> members, Right others) {
     public static final Rights NONE = new Rights(Map.of(), Right.NEVER_GIVEN);
 

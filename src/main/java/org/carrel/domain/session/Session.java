@@ -23,11 +23,12 @@ import org.carrel.domain.user.Owner;
 /// @param sharing the users who may use the session besides its owner
 /// @param chosen the options with which the session was started
 /// @param gpus the names of the GPUs that were assigned when the session started
-/// @param account the owner's account. Empty if the owner is not a user, or if an earlier Carrel version started the
-///     session
+/// @param account the owner's account. COMPAT(c597d6f5): Empty if the owner is not a user, or if an earlier Carrel
+///     version started the session
 /// @param publishedApp the GUID of the app, if a user published it. Another app can take over the app's address, but
 ///     never its GUID
-/// @param release the release of the published app. Empty if an earlier Carrel version started the session
+/// @param release the release of the published app. COMPAT(c597d6f5): Empty if an earlier Carrel version started the
+///     session
 /// @param memoryKill the latest kill of one of the session's processes for lack of memory
 /// @param sleep present while the session is asleep, and if it was stopped in its sleep
 public record Session(

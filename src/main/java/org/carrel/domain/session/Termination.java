@@ -27,8 +27,8 @@ public record Termination(
         CANNOT_START
     }
 
-    /// Returns the session's end, which names the cause and the next step. Engines add no new type of `End`, so that
-    /// earlier Carrel versions can read the result.
+    /// Returns the session's end, which names the cause and the next step. COMPAT(c597d6f5): Engines add no new type of
+    /// `End`, so that earlier Carrel versions can read the result.
     public End toEnd(boolean wasReady, List<String> lastLines) {
         Message message = detail.isBlank()
                 ? summary()

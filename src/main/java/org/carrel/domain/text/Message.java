@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// A sentence for people to read. It travels as a key with values, by which pages translate it, and as English text,
 /// for everything that does not know the key: logs, commands, mail and other versions of Carrel (ADR 109).
 ///
-/// Messages with the same text are equal, because a message loses its key when it passes through an older node.
+/// COMPAT(0.10.0): Messages with the same text are equal, because a message loses its key when it passes through an
+/// older node.
 /// @param key empty if the message has no translation
 /// @param values the text of each placeholder, by name. Values are never translated
 /// @param parts the placeholders that hold another message, by name

@@ -41,7 +41,7 @@ public record RegisteredUser(
 
     private static final int MAX_HASH_LENGTH = 256;
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
-    /// A new password or token gets a revision above `legacyRevision` plus this margin.
+    /// COMPAT(c597d6f5): A new password or token gets a revision above `legacyRevision` plus this margin.
     ///
     /// When a node is upgraded from an earlier Carrel version, it imports its old copy of the value. That copy's
     /// revision is only slightly above `legacyRevision`, so the new value wins.
@@ -60,11 +60,11 @@ public record RegisteredUser(
     /// @param reason why `allowed` was last revoked
     /// @param sealedToken the encrypted refresh token, or `""`; only gateways have it
     /// @param legacyRevision the revision of these attributes for nodes that run earlier versions; see
-    ///     `legacy.LegacyRights`
+    ///     `legacy.LegacyRights`. COMPAT(c597d6f5)
     public record Provided(
             Rights memberships, Right allowed, Latest<String> reason, Latest<String> sealedToken, long legacyRevision) {
-        /// If `reason` starts with this prefix, the user can end the suspension by signing in again. Earlier
-        /// Carrel versions treat it as an ordinary suspension.
+        /// If `reason` starts with this prefix, the user can end the suspension by signing in again.
+        /// COMPAT(c597d6f5): Earlier Carrel versions treat it as an ordinary suspension.
         public static final String SIGN_IN_REQUIRED = "the user must sign in again: ";
 
         public static final Provided NOTHING = new Provided(Rights.NONE, Right.GIVEN, NO_TEXT, NO_TEXT, 0);
@@ -120,7 +120,7 @@ public record RegisteredUser(
     /// The attributes that administrators and the users themselves have set.
     /// @param password the password hash, or `""`; only gateways have it
     /// @param legacyRevision the revision of these attributes for nodes that run earlier versions; see
-    ///     `legacy.LegacyRights`
+    ///     `legacy.LegacyRights`. COMPAT(c597d6f5)
     public record Administered(
             boolean removed, Right enabled, Rights memberships, Latest<String> password, long legacyRevision) {
         public static final Administered NEW = new Administered(false, Right.GIVEN, Rights.NONE, NO_TEXT, 0);
@@ -202,8 +202,8 @@ public record RegisteredUser(
     /// @param other another version of the account with the same ID
     public RegisteredUser merged(RegisteredUser other) {
         RegisteredUser first = isOlderThan(other) ? this : other;
-        // Earlier versions may have given two people the same name, and thus the same derived ID. The older account
-        // wins.
+        // COMPAT(c597d6f5): Earlier versions may have given two people the same name, and thus the same derived ID. The
+        // older account wins.
         if (!subject.equals(other.subject)) return first.withName(id.originalName());
         return new RegisteredUser(
                 id,

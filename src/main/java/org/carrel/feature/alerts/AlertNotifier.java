@@ -106,8 +106,8 @@ final class AlertNotifier {
                 .toList();
     }
 
-    /// The sender is one of the responding nodes that offer to notify the recipient. Agents and nodes of earlier
-    /// versions offer nothing.
+    /// The sender is one of the responding nodes that offer to notify the recipient. COMPAT(0.10.0): Agents and nodes
+    /// of earlier versions offer nothing.
     private boolean isSender(Recipient recipient, View view) {
         Stream<NodeName> others = view.others().values().stream()
                 .filter(it -> it.state() != OtherNode.State.UNREACHABLE)

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Imports courses from earlier Carrel versions, and exchanges courses with nodes that still run those versions.
+/// COMPAT(c597d6f5): Imports courses from earlier Carrel versions, and exchanges courses with nodes that still run
+/// those versions.
 ///
 /// Earlier versions store all courses in one file and replicate them by long polling. Each course has a timestamp, and
 /// the copy with the highest timestamp wins. This node sends a course's change count in place of the timestamp. When it

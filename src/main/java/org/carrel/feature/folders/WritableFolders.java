@@ -95,7 +95,8 @@ final class WritableFolders {
     /// Brings a protected folder from another node.
     /// @return what the move is waiting for
     String bringHere(FolderSettings folder) throws IOException, InterruptedException {
-        // Version 0.10.0 may have created a second directory here. With a label, its files are added to the folder.
+        // COMPAT(0.10.0): Version 0.10.0 may have created a second directory here. With a label, its files are added to
+        // the folder.
         if (Files.exists(directory(folder))) checkDisk(folder, true);
         return node.extensions
                 .require(HomeMover.class)

@@ -174,6 +174,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     private static void startLocal(
             NodeContext node, Closer closer, RunningNode running, HomeRegistry registry, LocalHomes homes) {
         ClusterServices cluster = running.cluster();
+        // COMPAT(0.17.0): Older nodes can list fewer home locations.
         registry.followOlderNodes(() -> MinimumVersion.V0_18.isMissedByANode(cluster.views.current()));
         ProcessLauncher launcher = node.apps.processLauncher;
         // If a session is running on this node, its home is on this node, regardless of what was recorded before the

@@ -37,7 +37,7 @@ final class JobNotifier implements AutoCloseable {
     static final int MAX_PENDING = 10_000;
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    /// A gateway without a mail server, or of an older version, delays an email by this time.
+    /// COMPAT(0.10.0): A gateway without a mail server, or of an older version, delays an email by this time.
     private static final Duration TURN = Duration.ofSeconds(30);
 
     private final Parts parts;

@@ -16,8 +16,8 @@ import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
 import org.jspecify.annotations.Nullable;
 
-/// Adds [PruneProtection] to the claims and pods that earlier versions created. The search is repeated, because a node
-/// of an earlier version may still create claims, and because the Role may gain its permissions later.
+/// COMPAT(0.10.0): Adds [PruneProtection] to the claims and pods that earlier versions created. The search is repeated,
+/// because a node of an earlier version may still create claims, and because the Role may gain its permissions later.
 /// The node's own claim is protected here too, because an upgrade cannot change a StatefulSet's claim template.
 final class PruneGuard implements AutoCloseable {
     private static final AlertType UNPROTECTED = AlertType.error(
@@ -36,7 +36,8 @@ final class PruneGuard implements AutoCloseable {
     private final String claimSelector;
     private final Optional<String> stateClaim;
     private final Loop task;
-    /// The path of one claim without protection. The Role of 0.10.0 cannot list claims, so this claim stands for all.
+    /// The path of one claim without protection. COMPAT(0.10.0): The Role of 0.10.0 cannot list claims, so this claim
+    /// stands for all.
     private final AtomicReference<@Nullable String> sample = new AtomicReference<>();
 
     private volatile boolean hasUnprotectedHomes;

@@ -54,6 +54,7 @@ public record LoadResources(Views views, Nodes nodes, InstantSource clock) {
         try {
             return Optional.of(node.api(LoadSource.class).read(query));
         } catch (ErrorResponse error) {
+            // COMPAT(c597d6f5): An older node has no load history.
             if (error.isUnknownCall()) return Optional.empty();
             throw error;
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Imports and exchanges the administrator's announcement in the format of earlier Carrel versions.
+/// COMPAT(c597d6f5): Imports and exchanges the administrator's announcement in the format of earlier Carrel versions.
 ///
 /// Those versions store the announcement in one file, with a timestamp. Nodes long-poll each other for an announcement
 /// with a higher timestamp. This node uses the record's revision as that timestamp.

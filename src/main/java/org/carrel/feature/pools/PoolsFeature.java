@@ -104,8 +104,8 @@ public final class PoolsFeature implements Feature, SimulationProvider {
         if (!managed.isEmpty()) {
             Path directory = StateDirectory.NODE.in(node.settings);
             OrderKey key = LocalPools.orderKey(node.clusterKey, directory);
-            // Import these overrides before the pools open. Otherwise a pool that was drained under an earlier Carrel
-            // version could launch machines.
+            // Import these overrides before the pools open. COMPAT(c597d6f5): Otherwise a pool that was drained under
+            // an earlier Carrel version could launch machines.
             running.cluster()
                     .reconcileLegacyMetadata(new LegacyPoolOverrides(
                             overrides.records(),

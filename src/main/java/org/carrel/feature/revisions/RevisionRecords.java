@@ -96,6 +96,7 @@ final class RevisionRecords implements ActiveRevisions {
 
     private static String stateWithoutReport(OtherNode node, View view) {
         if (node.state() == OtherNode.State.UNREACHABLE) return RevisionStatus.UNREACHABLE;
+        // COMPAT(c597d6f5): An older node has no revisions, so it never reports one.
         // A node that runs the same build as this node has revisions, whatever the build's number is.
         boolean isOld = node.hint()
                 .map(it -> it.facts().version())

@@ -149,7 +149,8 @@ final class SetupQuestions {
                             "",
                             SettingsReader::domain)
                     .map(domain -> "*." + domain);
-            // A command that has `--session-domain` is complete without this answer, as in earlier versions.
+            // COMPAT(0.17.0): A command that has `--session-domain` is complete without this answer, as in earlier
+            // versions.
             if (contentHost.isPresent() || (wildcard.isEmpty() && sessionDomain.isEmpty()))
                 editors = prompter.ask(
                         "--content-host",

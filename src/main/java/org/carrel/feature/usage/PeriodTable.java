@@ -36,8 +36,8 @@ record PeriodTable(Connection connection) {
                     + " memory_mib_seconds = excluded.memory_mib_seconds, money = excluded.money, version = excluded.version"
                     + " where excluded.ended >= spell.ended";
     private static final String GROUP_SEPARATOR = "\n";
-    /// Follows the launcher of an idle period to mark it as asleep. Carrel 0.10.0, which may share the central
-    /// database, rejects unknown states.
+    /// Follows the launcher of an idle period to mark it as asleep. COMPAT(0.10.0): Carrel 0.10.0, which may share the
+    /// central database, rejects unknown states.
     private static final String ASLEEP_SUFFIX = "+asleep";
 
     private static final int FETCH_SIZE = 1000;

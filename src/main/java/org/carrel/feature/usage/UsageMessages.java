@@ -51,7 +51,8 @@ public final class UsageMessages {
         }
     }
 
-    /// @param arrivals null if the sending node runs an earlier Carrel version that does not record arrivals
+    /// @param arrivals null if the sending node runs an earlier Carrel version that does not record arrivals.
+    ///     COMPAT(cd1a2a9)
     public record MachineFactsResponse(
             List<UsagePeriod> seen,
             List<FinishedRun> runs,

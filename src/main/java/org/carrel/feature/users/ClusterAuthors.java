@@ -49,7 +49,7 @@ record ClusterAuthors(Views views, Nodes nodes) implements Authors {
         });
     }
 
-    /// Uses the first response, so that a failed or older gateway delays no start.
+    /// COMPAT(0.10.0): Uses the first response, so that a failed or older gateway delays no start.
     @Override
     public Author of(UserId user) throws InterruptedException {
         View view = views.current();

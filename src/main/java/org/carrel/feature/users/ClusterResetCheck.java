@@ -43,7 +43,7 @@ record ClusterResetCheck(NodeName local, Views views, Nodes nodes) implements Re
                 return node.call(CALL, new Request(user.value(), stamp), TIMEOUT)
                         .allowed();
             } catch (ErrorResponse refused) {
-                // An earlier version accepts no reset links, so the link cannot have been used there.
+                // COMPAT(0.10.0): An earlier version accepts no reset links, so the link cannot have been used there.
                 if (refused.isUnknownCall()) return true;
                 throw refused;
             }

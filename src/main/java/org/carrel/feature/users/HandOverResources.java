@@ -77,6 +77,7 @@ public record HandOverResources(
         if (problem.isPresent()) throw apiCall.refuse(409, problem.get());
         Leaver leaver =
                 users.leaver(removed).orElseThrow(() -> apiCall.refuse(409, UserService.nothingToHandOver(removed)));
+        // COMPAT(0.17.0): Older nodes ignore `ownedOnly`, and would also hand over what others have shared.
         List<NodeName> old = oldNodes.get();
         if (!old.isEmpty() && !changes(removed, leaver).stream().allMatch(HandOverChange::transferred))
             throw apiCall.refuse(

@@ -43,7 +43,8 @@ record RosterPreview(RosterInfo plan) {
 
     private List<String> columns() {
         List<RosterColumnInfo> columns = plan.columns();
-        if (columns == null) return List.of(); // Older servers do not report the columns.
+        // COMPAT(c597d6f5): Older servers do not report the columns.
+        if (columns == null) return List.of();
         if (columns.isEmpty())
             return List.of("The file has no header row, so it was read as a list of users or email addresses.");
         StringJoiner used = new StringJoiner(", ").setEmptyValue("none");

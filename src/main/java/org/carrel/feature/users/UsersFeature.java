@@ -102,6 +102,7 @@ public final class UsersFeature implements Feature {
         return new HandOverResources(
                 node.users.administration,
                 () -> node.extensions.all(Possessions.class),
+                // COMPAT(0.17.0): Older nodes would also hand over what others have shared.
                 () -> MinimumVersion.V0_18.nodesInDoubt(running.cluster().views.current()),
                 node.audit);
     }

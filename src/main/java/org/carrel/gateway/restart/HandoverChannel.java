@@ -25,7 +25,8 @@ final class HandoverChannel implements AutoCloseable {
 
     record Received(HandoverMessage message, Packet packet) {}
 
-    /// @param peerTakesProgress false for versions before 0.17, which end the hot restart at an unknown message
+    /// @param peerTakesProgress false for versions before 0.17, which end the hot restart at an unknown message.
+    ///     COMPAT(0.10.0)
     HandoverChannel(PacketSocket socket, boolean peerTakesProgress) {
         this.socket = socket;
         this.peerTakesProgress = peerTakesProgress;

@@ -57,6 +57,7 @@ public sealed interface HandoverMessage {
     }
 
     /// Requests a hot restart.
+    /// COMPAT(0.10.0): An older process omits `takesProgress`, here and in `Place`.
     /// @param takesDoor whether the new process also takes over the peer port's socket. A Carrel version that omits
     ///     this field opens the peer port itself.
     /// @param takesProgress whether the new process understands [Working]
@@ -129,7 +130,7 @@ public sealed interface HandoverMessage {
     /// @param extended whether the session accepted an extension
     /// @param up the parser state for frames from the browser
     /// @param down the parser state for frames from the session
-    /// @param poll whether no message is user input. Version 0.17.0 omits this field
+    /// @param poll whether no message is user input. COMPAT(0.17.0): Version 0.17.0 omits this field
     record Talk(String query, boolean extended, FrameTracker.State up, FrameTracker.State down, boolean poll) {}
 
     /// The user and session of a connection, with enough detail to authorize the connection again.

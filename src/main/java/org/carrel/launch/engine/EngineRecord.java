@@ -36,6 +36,7 @@ record EngineRecord(
         Objects.requireNonNull(stage);
     }
 
+    /// COMPAT(0.10.0): Older records lack `isJob`.
     /// @param files the names of the startup files
     /// @param maxStreams the maximum number of open connections to the app
     @RequiredFields

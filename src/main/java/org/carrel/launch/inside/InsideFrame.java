@@ -48,7 +48,7 @@ public final class InsideFrame {
         /// A request whose field is the signal's name. The number of every request is repeated in its reply.
         SIGNAL(11),
         /// A request whose reply has the CPU time in nanoseconds, the memory in bytes and the number of processes.
-        /// After version 0.10, a fourth field says whether a terminal command is running.
+        /// COMPAT(0.10.0): After version 0.10, a fourth field says whether a terminal command is running.
         USAGE(12),
         /// A request whose fields are a file's name and content.
         REPLACE_FILE(13),

@@ -71,7 +71,7 @@ record AsideDirectories(HomesDirectory homes, boolean separateUids) implements F
         HomeLabel own = homes.labels().read(name);
         HomeLabel recorded = homes.labels().read(accountLabel(name));
         if (!own.equals(HomeLabel.NONE)) return recorded.lineage().isPresent() ? recorded : own;
-        // Versions up to 0.10.0 did not record why they set a directory aside.
+        // COMPAT(0.10.0): Versions up to 0.10.0 did not record why they set a directory aside.
         boolean isRedundant = homes.labels().hasMark(redundantMark(name))
                 || HomesDirectory.content(homes.resolve(name)) == StoredCopy.Content.EMPTY;
         return isRedundant ? recorded.accountOnly() : recorded.with(UNKNOWN);

@@ -171,7 +171,7 @@ final class GroupDirectories {
         throw new IOException("no free gid was found between " + first + " and " + (first + RANGE_SIZE - 1));
     }
 
-    /// A claim also shows that a folder existed before Carrel recorded identities.
+    /// COMPAT(0.10.0): A claim also shows that a folder existed before Carrel recorded identities.
     private static OptionalInt claimedGid(Path claims, GroupFolder folder) throws IOException {
         for (int gid : candidates(folder))
             if (pointsTo(claims.resolve(Integer.toString(gid)), Path.of(folder.name()))) return OptionalInt.of(gid);

@@ -475,8 +475,8 @@ public final class HomesDirectory implements StoredCopies {
         SessionDirectory.chmod(directory, SessionDirectory.MODE_SESSION_ONLY);
     }
 
-    /// Makes all `.aside.*` directories inaccessible to users. Such a directory can still be accessible if an
-    /// earlier Carrel version created it, or if Carrel was killed during temporary access.
+    /// Makes all `.aside.*` directories inaccessible to users. COMPAT(c597d6f5): Such a directory can still be
+    /// accessible if an earlier Carrel version created it, or if Carrel was killed during temporary access.
     void sealAll() throws IOException {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(homes, ASIDE + "*")) {
             for (Path directory : all) seal(directory);

@@ -160,7 +160,8 @@ public final class HomesStorage {
                 && !hasLocalFiles();
     }
 
-    /// Looks for signs that the homes are elsewhere. New nodes and nodes of versions up to 0.10.0 have no record.
+    /// Looks for signs that the homes are elsewhere. COMPAT(0.10.0): New nodes and nodes of versions up to 0.10.0 have
+    /// no record.
     private void verifyFirstUse() throws IOException {
         Path uidsCopy = state.resolve(Uids.COPY);
         boolean hadSharedUids = Files.exists(uidsCopy) && Files.size(uidsCopy) > 0;

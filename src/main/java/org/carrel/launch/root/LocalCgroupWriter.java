@@ -125,7 +125,7 @@ final class LocalCgroupWriter implements CgroupWriter {
                         && cgroup.pids().stream().anyMatch(pid -> Proc.runsAs(pid, uid.getAsInt()));
     }
 
-    /// Version 0.10.0 started sessions without a limit on swap.
+    /// COMPAT(0.10.0): Version 0.10.0 started sessions without a limit on swap.
     private static void limitSwap(Cgroup cgroup) throws IOException {
         long limit = cgroup.limitBytes();
         Path both = cgroup.directory().resolve("memory.memsw.limit_in_bytes");

@@ -134,7 +134,8 @@ record LocalHomeFiles(
         try {
             Files.move(fresh, home, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException present) {
-            // A node with an earlier Carrel version does not lock shared homes, and may have just created this one.
+            // COMPAT(c597d6f5): A node with an earlier Carrel version does not lock shared homes, and may have just
+            // created this one.
             Files.delete(fresh);
             if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) throw present;
         }
@@ -323,8 +324,8 @@ record LocalHomeFiles(
         Directories.create(parent, true);
     }
 
-    /// Backups of 0.17.0 and earlier contain a directory such as `/home/staff` as the home of the user `staff`.
-    /// Replacing that directory would take the homes inside it away from their users.
+    /// COMPAT(0.17.0): Backups of 0.17.0 and earlier contain a directory such as `/home/staff` as the home of the user
+    /// `staff`. Replacing that directory would take the homes inside it away from their users.
     private boolean groupsOtherHomes(Path home, FileOwner owner) throws IOException {
         return Files.isDirectory(home)
                 && (int) Files.getAttribute(home, "unix:uid") != owner.uid()

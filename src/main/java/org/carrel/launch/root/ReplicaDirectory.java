@@ -211,6 +211,7 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         delete(root.resolve(INCOMING));
         delete(root.resolve(BASIS));
         delete(root.resolve(RETURNED));
+        // COMPAT(c597d6f5): Older releases kept earlier versions of files in `older`.
         Path older = root.resolve("older");
         if (Files.exists(older)) run("exec find \"$1\" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} +", older);
         for (Path directory : List.of(older, root.resolve(FORMER), root.resolve("snapshots"), root))
@@ -239,8 +240,8 @@ public record ReplicaDirectory(Path root, Owner user, boolean separateUids, Loca
         return Math.max(MIN_INODE_KIB, kib.sum()) << 10;
     }
 
-    /// Deletes rsync's temporary directories from the replica. An earlier Carrel version left them there when a
-    /// transfer was interrupted (rsync(1), `--delay-updates`).
+    /// Deletes rsync's temporary directories from the replica. COMPAT(c597d6f5): An earlier Carrel version left them
+    /// there when a transfer was interrupted (rsync(1), `--delay-updates`).
     void deletePartialFiles() throws IOException, InterruptedException {
         if (Files.exists(current())) run("exec find \"$1\" -type d -name .~tmp~ -prune -exec rm -rf {} +", current());
     }

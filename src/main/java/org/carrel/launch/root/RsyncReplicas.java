@@ -262,8 +262,8 @@ public record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) 
             }
             String missing = receive(user, incoming, inBackground(bytesPerSecond, options), data, to);
             if (!missing.isEmpty() && previous.exists()) replica.run(KEEP_UNREADABLE, replica.current(), incoming);
-            // Do not replace a replica with an empty home. A sender that reports a lineage has already checked this,
-            // but earlier Carrel versions do neither.
+            // Do not replace a replica with an empty home. COMPAT(c597d6f5): A sender that reports a lineage has
+            // already checked this, but earlier Carrel versions do neither.
             if (label.lineage().isEmpty()
                     && !homes.hasMembers(user)
                     && previous.content() == Content.FILES

@@ -35,8 +35,8 @@ record UidLabels(
         this(uids, directory, owners, new ConcurrentHashMap<>());
     }
 
-    /// Identifies the account of a uid from an earlier Carrel version, on a node that has no trace of that
-    /// account. The disk is not accessed, because a session may start while the homes are unavailable.
+    /// COMPAT(0.17.0): Identifies the account of a uid from an earlier Carrel version, on a node that has no trace of
+    /// that account. The disk is not accessed, because a session may start while the homes are unavailable.
     void noteReusedName(UserId name, AccountId former) {
         require(formerAccounts.size() < MAX_REUSED_NAMES, "too many user names were reused; restart Carrel");
         formerAccounts.put(name, former);
@@ -61,7 +61,7 @@ record UidLabels(
                 || directory.labels().read(HomesDirectory.replicaName(user)).isOfOtherAccountThan(account);
     }
 
-    /// Labels a uid from an earlier Carrel version, before the last trace of its account is deleted.
+    /// COMPAT(0.17.0): Labels a uid from an earlier Carrel version, before the last trace of its account is deleted.
     void remember(StoredCopy ofRemovedUser) throws IOException {
         Optional<AccountId> account = ofRemovedUser.label().account();
         if (account.isPresent() && isUnlabeled(ofRemovedUser.user())) label(ofRemovedUser.user(), account.get());
@@ -123,7 +123,8 @@ record UidLabels(
                 || directory.find(user, Kind.HOME).content() != Content.MISSING;
     }
 
-    /// Earlier Carrel versions did not label uids, but they labeled the directories that they set aside.
+    /// COMPAT(0.17.0): Earlier Carrel versions did not label uids, but they labeled the directories that they set
+    /// aside.
     private Optional<AccountId> lastSetAside(Owner user) throws IOException {
         List<StoredCopy> all = new AsideDirectories(directory, true).formerCopiesOf(user);
         return all.stream()

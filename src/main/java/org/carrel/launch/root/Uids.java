@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /// Assigns each user a permanent uid without creating a system account. The assignments are stored in a file with lines
 /// of the form `user uid`. `UidLabels` retires a uid when its name passes to another account.
 ///
-/// Carrel 0.17.0 refuses a file with a uid outside the first range, and may share the file. Assignments from the
-/// second range (`ExtraUids`) are therefore stored in a second file with the same format.
+/// COMPAT(0.17.0): Carrel 0.17.0 refuses a file with a uid outside the first range, and may share the file. Assignments
+/// from the second range (`ExtraUids`) are therefore stored in a second file with the same format.
 ///
 /// Only the privileged starter writes the file. Several Carrel instances on one machine may share the file, so each
 /// write takes a lock.
@@ -457,7 +457,8 @@ public final class Uids {
     }
 
     private void save(Map<Owner, Integer> next) throws IOException {
-        // Carrel 0.17.0 does not read the second file, so it may have given one of its users another uid.
+        // COMPAT(0.17.0): Carrel 0.17.0 does not read the second file, so it may have given one of its users another
+        // uid.
         if (Files.exists(file) && Files.exists(extraFile(file)))
             for (Map.Entry<Owner, Integer> one :
                     parseOne(file, Files.readString(file), false).entrySet())

@@ -2,6 +2,6 @@
 /// replicated store: each kind of shared state has its own file and its own call between nodes.
 ///
 /// Start with `LegacyBridge`. It holds one `LegacyState` for each kind, which translates to and from the store's
-/// records. Features add their own implementations. All of this code can be deleted when upgrades from those versions
-/// are no longer supported.
+/// records. Features add their own implementations. COMPAT(c597d6f5): All of this code can be deleted when upgrades
+/// from those versions are no longer supported.
 package org.carrel.peer.legacy;

@@ -57,7 +57,7 @@ final class MembershipFile {
         }
         peers = List.copyOf(found);
         islandAtStart = island;
-        // Older versions of Carrel did not store member names.
+        // COMPAT(c597d6f5): Older versions of Carrel did not store member names.
         if (members.isEmpty()) peers.stream().map(AbsentMembers::nameAt).forEach(members::add);
     }
 

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// - "sessions": the ID, key and state of live sessions, oldest first. At most 96 kB; further sessions are only
 ///   counted.
 /// - "guests": users who work on the node without a Carrel session. At most 16 kB; versions before 0.17.0 may omit it.
+///   COMPAT(0.10.0)
 ///
 /// Together, the entries fit in Pekko's frame size of 256 KiB. Unknown fields are ignored. A missing or invalid field
 /// invalidates the whole status.
@@ -84,6 +85,7 @@ final class NodeGossip {
             String homes,
             Set<AppId> incompleteApps) {}
 
+    /// COMPAT(0.10.0): Older nodes omit `overcommits`.
     record About(
             String name,
             String version,
@@ -105,6 +107,7 @@ final class NodeGossip {
             @Nullable Boolean overcommits) {}
 
     /// A node's resource usage.
+    /// COMPAT(0.10.0): Older nodes omit `asleep` and `overcommit`.
     /// @param beat the heartbeat's sequence number at the time of measurement. It keeps increasing, so that other
     ///     nodes notice when updates stop
     record Load(
@@ -224,7 +227,7 @@ final class NodeGossip {
                 facts.capacity().overcommits() ? true : null);
     }
 
-    /// Treats a count that older nodes do not report as zero.
+    /// COMPAT(0.10.0): Treats a count that older nodes do not report as zero.
     private static int orZero(@Nullable Integer count) {
         return count == null ? 0 : count;
     }

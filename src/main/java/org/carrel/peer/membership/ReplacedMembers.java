@@ -74,7 +74,7 @@ final class ReplacedMembers {
                 .forEach(member -> forgetRun(member.self()));
     }
 
-    /// Returns the entries to publish with this node's status. Versions before 0.17.0 ignore them.
+    /// Returns the entries to publish with this node's status. COMPAT(0.10.0): Versions before 0.17.0 ignore them.
     synchronized Map<String, String> gossipEntries() {
         String unreachable = replaced.stream()
                 .filter(old -> !old.reachable())

@@ -33,6 +33,7 @@ final class AuditMessages {
         }
     }
 
+    /// COMPAT(0.10.0): Older nodes omit `reasonMessage`.
     record Line(
             String mark,
             String what,

@@ -16,8 +16,8 @@ import org.carrel.peer.legacy.LegacyCall;
 import org.carrel.peer.transport.ErrorResponse;
 import org.carrel.peer.transport.PeerCalls;
 
-/// Polls older nodes for shared state during a rolling upgrade. These nodes have no replicated store yet, so the polls
-/// use the old peer protocol.
+/// COMPAT(c597d6f5): Polls older nodes for shared state during a rolling upgrade. These nodes have no replicated store
+/// yet, so the polls use the old peer protocol.
 public final class LegacyReplication implements AutoCloseable {
     /// The timeout exceeds the longest time for which earlier versions hold a request open.
     private static final Duration TIMEOUT = Duration.ofSeconds(65);

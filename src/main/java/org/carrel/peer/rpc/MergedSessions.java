@@ -89,8 +89,8 @@ final class MergedSessions {
         samples = sample == null ? samples.without(id) : samples.with(id, sample);
     }
 
-    /// Adds account IDs to a session from an older node, which sends only user names. The name of the owner and of
-    /// each participant is resolved once, when this node first sees it in the session.
+    /// COMPAT(c597d6f5): Adds account IDs to a session from an older node, which sends only user names. The name of the
+    /// owner and of each participant is resolved once, when this node first sees it in the session.
     private Session bindAccounts(Session session) {
         if (session.account().isPresent() || !(session.owner() instanceof UserId)) return session;
         Optional<Session> before = Optional.ofNullable(sessions.get(session.id()));

@@ -23,7 +23,8 @@ public record NodeCall<Q, A>(
     public static final Set<Role> AGENTS = Set.of(Role.AGENT);
     public static final Set<Role> ANY = Role.ALL;
 
-    /// Declares a call that only earlier versions make. The `LegacyCall` with the same path handles it.
+    /// COMPAT(c597d6f5): Declares a call that only earlier versions make. The `LegacyCall` with the same path handles
+    /// it.
     public static <Q, A> NodeCall<Q, A> legacy(
             String path, Set<Role> callers, Set<Role> responders, Class<Q> request, Class<A> response) {
         return new NodeCall<>(

@@ -167,7 +167,7 @@ public final class NodeMessageCodec {
         }
     }
 
-    /// Encodes an empty selection as null, which matches what older nodes send.
+    /// COMPAT(cd1a2a9): Encodes an empty selection as null, which matches what older nodes send.
     static @Nullable Map<String, String> toJson(Selection selection) {
         return selection.isEmpty() ? null : selection.options();
     }
@@ -178,7 +178,7 @@ public final class NodeMessageCodec {
         return new Selection(json);
     }
 
-    /// Encodes zero as null, which matches what older nodes send.
+    /// COMPAT(cd1a2a9): Encodes zero as null, which matches what older nodes send.
     static @Nullable Integer zeroToNull(int count) {
         return count == 0 ? null : (Integer) count;
     }

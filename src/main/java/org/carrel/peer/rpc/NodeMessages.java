@@ -55,6 +55,7 @@ public final class NodeMessages {
         }
     }
 
+    /// COMPAT(0.10.0): Older nodes omit `keepAliveBytes` and `sharedScripts`.
     record Rules(
             String prefix,
             String host,
@@ -82,7 +83,7 @@ public final class NodeMessages {
 
     /// @param over the leases that are no longer valid
     /// @param unknown the leases in `over` that the responding node lost when it restarted. The gateway may request
-    ///     these again. Null if the node runs an older Carrel version
+    ///     these again. COMPAT(cd1a2a9): Null if the node runs an older Carrel version
     record EndedLeases(List<String> over, @Nullable List<String> unknown) {}
 
     /// @param after the cursor from the previous response, or null to get the full list
@@ -93,6 +94,7 @@ public final class NodeMessages {
             long waitMillis,
             @Nullable Boolean samples) {}
 
+    /// COMPAT(0.17.0): Older nodes omit `safeStartFile` and `safeStartOffer`.
     /// @param cpuPercent the CPU usage as a percentage of one core
     /// @param verdict the result of the idle check: `keep`, `warn` or `stop`
     /// @param stopsAt when the session will be stopped if nothing changes, or null if it is stopped now or never
@@ -212,6 +214,7 @@ public final class NodeMessages {
 
     record AccountResponse(String account) {}
 
+    /// COMPAT(0.10.0): Older nodes omit `workspace` and `message`.
     /// @param kind one of `stopped`, `idle`, `exited`, `failed` or `lost`
     record EndJson(
             String kind,
@@ -223,6 +226,7 @@ public final class NodeMessages {
 
     record WorkspaceJson(boolean saved, long bytes) {}
 
+    /// COMPAT(0.10.0): Older nodes omit `hasSecrets`.
     record WorkloadJson(
             String launcher,
             int version,
@@ -232,6 +236,7 @@ public final class NodeMessages {
             @Nullable Long pid,
             @Nullable Boolean hasSecrets) {}
 
+    /// COMPAT(0.10.0): Older nodes omit `unopenedUntil`, `memoryKill`, `sleep` and `job`.
     record SessionJson(
             String id,
             Key key,
@@ -263,6 +268,7 @@ public final class NodeMessages {
 
     record MemoryKillJson(Instant at, long count, String limit, long limitBytes) {}
 
+    /// COMPAT(0.10.0): Older nodes omit `reasonMessage`.
     record QueueJson(
             String reason,
             @Nullable Integer ahead,

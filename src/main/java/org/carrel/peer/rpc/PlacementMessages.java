@@ -88,6 +88,7 @@ final class PlacementMessages {
     }
 
     /// Asks a node whether it can run a session.
+    /// COMPAT(0.10.0): Older nodes omit `unopenedUntil` and `job`.
     /// @param waitedMillis how long the request has waited, or null if the request is not queued
     record Look(
             Key key,
@@ -120,6 +121,7 @@ final class PlacementMessages {
         }
     }
 
+    /// COMPAT(0.17.0): Older nodes omit `safe`.
     record Reserve(
             Key key,
             String once,
@@ -267,6 +269,7 @@ final class PlacementMessages {
         }
     }
 
+    /// COMPAT(0.10.0): Older nodes omit `whyMessage`.
     record Impossible(String why, @Nullable Message whyMessage) implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
@@ -296,12 +299,13 @@ final class PlacementMessages {
     }
 
     /// A node's report on whether it can run a session.
-    /// @param warm null if the node runs an older version without warm sessions
-    /// @param choices null if the node runs an older version that ignores the selected options
-    /// @param fresh null if the node runs an older version that always restores the saved workspace
-    /// @param safe null if the node runs an older version that always loads the user's settings
-    /// @param earlyStarts null if the node runs an older version that would treat an early start as the user's own
-    /// @param jobs null if the node runs an older version that would start the editor in place of a job
+    /// @param warm null if the node runs an older version without warm sessions. COMPAT(cd1a2a9)
+    /// @param choices null if the node runs an older version that ignores the selected options. COMPAT(cd1a2a9)
+    /// @param fresh null if the node runs an older version that always restores the saved workspace. COMPAT(0.10.0)
+    /// @param safe null if the node runs an older version that always loads the user's settings. COMPAT(0.17.0)
+    /// @param earlyStarts null if the node runs an older version that would treat an early start as the user's own.
+    ///     COMPAT(0.10.0)
+    /// @param jobs null if the node runs an older version that would start the editor in place of a job. COMPAT(0.10.0)
     record Report(
             LoadJson load,
             long epoch,
@@ -348,6 +352,7 @@ final class PlacementMessages {
         }
     }
 
+    /// COMPAT(0.10.0): Older nodes omit `overcommit` and `overcommits`.
     record LoadJson(
             int cpuMillis,
             long memoryBytes,

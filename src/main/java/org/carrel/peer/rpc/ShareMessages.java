@@ -41,7 +41,8 @@ final class ShareMessages {
                             null,
                             null);
                 case SharingChange.Join(var digest) -> withTarget(session, by, "join", digest);
-                // Earlier versions treat `ask` as coming from an administrator, and reject `ask-owner`.
+                // COMPAT(c597d6f5): Earlier versions treat `ask` as coming from an administrator, and reject
+                // `ask-owner`.
                 case SharingChange.Ask(var role, var welcome) ->
                     withTarget(session, by, welcome ? "ask" : "ask-owner", role.word());
                 case SharingChange.Answer(var to, var yes) ->
@@ -79,6 +80,7 @@ final class ShareMessages {
     }
 
     /// Contains either the updated session or the reason for a rejection.
+    /// COMPAT(0.10.0): Older nodes omit `refusedMessage`.
     /// @param refused the reason why the change was rejected
     record Answer(
             @Nullable SessionJson session,

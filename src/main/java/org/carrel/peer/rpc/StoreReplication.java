@@ -34,10 +34,11 @@ public final class StoreReplication implements AutoCloseable {
     private final PeerSet legacyPeers = new PeerSet();
     private final PeerPoller peers;
 
-    /// @param known null if the caller runs Carrel 0.17.0 or earlier, and must therefore get no summary
+    /// @param known null if the caller runs Carrel 0.17.0 or earlier, and must therefore get no summary. COMPAT(0.17.0)
     @RequiredFields
     record Request(Cursor after, long waitMillis, @Nullable KnownRecords known) {}
 
+    /// COMPAT(0.17.0): Older nodes omit `summary`.
     /// @param summary sent instead of changes if the request had no valid cursor
     @RequiredFields
     record Response(
@@ -81,6 +82,7 @@ public final class StoreReplication implements AutoCloseable {
             try {
                 return poll();
             } catch (ErrorResponse error) {
+                // COMPAT(c597d6f5): An older node has no replicated store.
                 if (!error.isUnknownCall()) throw error;
                 legacyPeers.add(peer);
                 return true;

@@ -57,8 +57,8 @@ public final class PeerServer implements AutoCloseable {
     private static final Duration REQUEST_GRACE = Duration.ofSeconds(5);
     /// The grace period at shutdown for long-lived connections, which do not end by themselves.
     private static final Duration CONNECTION_GRACE = Duration.ofSeconds(1);
-    /// If a peer still opens streams this long after it was sent an HTTP/2 GOAWAY, it is disconnected. Older Carrel
-    /// versions ignore GOAWAY.
+    /// If a peer still opens streams this long after it was sent an HTTP/2 GOAWAY, it is disconnected.
+    /// COMPAT(cd1a2a9): Older Carrel versions ignore GOAWAY.
     private static final long GOAWAY_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final AttributeKey<Caller> CALLER = AttributeKey.valueOf(PeerServer.class, "caller");
 

@@ -7,7 +7,8 @@ import org.carrel.base.AlertType;
 import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.Views;
 
-/// Reports that the configured content host cannot be used yet, because an older gateway would reject its name.
+/// COMPAT(0.17.0): Reports that the configured content host cannot be used yet, because an older gateway would reject
+/// its name.
 public record ContentHostAlerts(Views views, String host) implements AlertSource {
     private static final AlertType SUSPENDED = AlertType.error(
             "settings.content-host-suspended",

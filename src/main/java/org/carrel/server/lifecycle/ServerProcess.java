@@ -43,7 +43,7 @@ public final class ServerProcess {
     private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
     private static final int MAX_REOPEN_ATTEMPTS = 60;
     private static final Duration SESSION_STOP_TIMEOUT = Duration.ofSeconds(20);
-    /// Versions before 0.17 give their successor 120 seconds for all of its preparation.
+    /// COMPAT(0.10.0): Versions before 0.17 give their successor 120 seconds for all of its preparation.
     private static final Duration WARM_UP_BUDGET = Duration.ofSeconds(45);
 
     /// Hooks that let a command customize the server's startup and shutdown.
@@ -249,6 +249,7 @@ public final class ServerProcess {
 
     private static Optional<HotRestart> startHotRestart(Server server, Successor successor)
             throws InterruptedException {
+        // COMPAT(c597d6f5): A successor without the replicated store must not take over.
         if (LegacyBridge.predatesStore(successor.version())) {
             successor.refuse("version " + successor.version() + " cannot read the users, tokens and apps that version "
                     + ProgramVersion.current().number() + " has stored. Nothing was changed. To downgrade,"

@@ -35,7 +35,8 @@ public final class SuccessorEnvironment {
     private static boolean isKept(String name, String runningVersion) {
         // The new version's launcher script selects its own JDK.
         if (name.startsWith("CARREL_JAVA") || name.startsWith("CARREL_MAVEN")) return true;
-        // Older versions do not report these settings, but a reload of the service has the service's variables.
+        // COMPAT(0.10.0): Older versions do not report these settings, but a reload of the service has the service's
+        // variables.
         return name.startsWith("CARREL_SESSIONS_") && !MinimumVersion.V0_11.isMetBy(runningVersion);
     }
 }

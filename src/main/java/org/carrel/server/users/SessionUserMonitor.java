@@ -72,7 +72,7 @@ public record SessionUserMonitor(
             return node.api(GatewayUsers.class).find(names);
         } catch (IOException failed) {
             if (!gateways.isGateway().getAsBoolean()) throw failed;
-            // Carrel 0.10.0 lacks the call, but it shows other gateways the names in its users file.
+            // COMPAT(0.10.0): Carrel 0.10.0 lacks the call, but it shows other gateways the names in its users file.
             Set<String> listed = node.fileUsers("").users().keySet();
             if (listed.size() == FileUsers.MAX_USERS || names.stream().anyMatch(listed::contains)) throw failed;
             return new GatewayUsers.KnownUsers(Map.of());

@@ -313,7 +313,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
         if (same && System.nanoTime() - known.orElseThrow().nextCheckNanos() < 0) return;
         Path files = all.revision(source);
         if (!SourceFetcher.isComplete(files)) {
-            // Earlier versions did not record the revision in service.
+            // COMPAT(c597d6f5): Earlier versions did not record the revision in service.
             Optional<Path> previous = lastServedFiles(app.id(), all).or(all::newestFixedRevision);
             int failures = same ? known.orElseThrow().failures() : 0;
             Consumer<Message> progress =

@@ -109,7 +109,7 @@ final class SessionAdoption {
     private Adopted adopt(SessionRecord stored, Optional<Handle> scanned) {
         SessionRecord found =
                 stored.handle().isEmpty() && scanned.isPresent() ? stored.launched(scanned.get()) : stored;
-        // Earlier versions recorded only the owner's name.
+        // COMPAT(c597d6f5): Earlier versions recorded only the owner's name.
         SessionRecord record = found.boundTo(users.accountOf(found.key().owner()));
         SessionRuntime sessionRuntime = new SessionRuntime(
                 record, now, LastUseFile.read(agentContext.journal().directory(record.id())));

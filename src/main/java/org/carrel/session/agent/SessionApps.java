@@ -76,7 +76,7 @@ final class SessionApps {
         return remembered.computeIfAbsent(session.id(), _ -> fromCatalog(session));
     }
 
-    /// Carrel 0.10.0 saved nothing about a session's app, and the first releases not even the GUID.
+    /// COMPAT(0.10.0): Carrel 0.10.0 saved nothing about a session's app, and the first releases not even the GUID.
     private RememberedApp fromCatalog(Session session) {
         Optional<String> guid = session.publishedApp();
         Optional<App> app = guid.isPresent() ? find(session.app(), guid) : catalog.definition(session.app());

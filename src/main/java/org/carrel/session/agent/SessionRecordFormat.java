@@ -49,6 +49,7 @@ import org.carrel.session.kind.KindDriver.Secret;
 /// n bytes  JSON, UTF-8
 /// ```
 /// Numbers are big-endian, and trailing bytes are not allowed. Any single flipped bit is detected.
+/// COMPAT(0.10.0): Older records lack fields such as `job` and `sleep`, which must stay optional.
 final class SessionRecordFormat {
     static final int MAX_BYTES = 1 << 20;
     private static final int MAGIC = 0x43524c53;

@@ -78,7 +78,7 @@ final class SourceFetcher {
     static String digest(Source source) {
         List<String> all = new ArrayList<>(List.of(source.address(), source.revision()));
         all.addAll(source.prepare());
-        // Without a folder or a branch, the name must stay the same as in earlier versions.
+        // COMPAT(c597d6f5): Without a folder or a branch, the name must stay the same as in earlier versions.
         if (!source.folder().isEmpty()) all.addFirst("folder=" + source.folder());
         source.branch().ifPresent(branch -> all.addFirst("branch=" + branch.name()));
         return HexFormat.of().formatHex(Digests.sha256(String.join("\0", all)), 0, 8);

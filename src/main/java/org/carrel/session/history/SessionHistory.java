@@ -153,7 +153,8 @@ public final class SessionHistory implements AutoCloseable {
         try {
             Session session = Json.readResponse(line.getBytes(StandardCharsets.UTF_8), Line.class)
                     .session();
-            // Earlier versions recorded only the name. The file is rewritten with the accounts after it was read.
+            // COMPAT(c597d6f5): Earlier versions recorded only the name. The file is rewritten with the accounts after
+            // it was read.
             past.putIfAbsent(session.id(), session.boundTo(users.accountOf(session.owner())));
         } catch (IOException | IllegalArgumentException broken) {
             log.warn("ignored an invalid line in the session history cause=\"{}\"", broken.toString());
@@ -182,8 +183,10 @@ public final class SessionHistory implements AutoCloseable {
     }
 
     /// One line of the history file.
+    /// COMPAT(0.10.0): Older records lack `workspace`, `unopenedUntil` and `job`.
     /// @param end the shortened end reason; the full log is stored elsewhere
-    /// @param choices the options selected for the session; absent in lines written by earlier versions
+    /// @param choices the options selected for the session; absent in lines written by earlier versions.
+    ///     COMPAT(cd1a2a9)
     private record Line(
             String id,
             String owner,

@@ -194,8 +194,8 @@ public interface KindDriver {
         return Optional.empty();
     }
 
-    /// Returns whether the running session can enforce read-only access for viewers. The driver must ask the
-    /// session itself, because a session that an older Carrel version started may lack this ability.
+    /// Returns whether the running session can enforce read-only access for viewers. COMPAT(c597d6f5): The driver must
+    /// ask the session itself, because a session that an older Carrel version started may lack this ability.
     default boolean supportsViewers(RunningSession served) throws IOException {
         return false;
     }

@@ -54,8 +54,9 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
                 .toList();
     }
 
-    /// Stops the sessions of former accounts that had this user's name, and waits for the sessions to end. A node
-    /// normally stops such sessions itself, but a node with an earlier Carrel version does not.
+    /// Stops the sessions of former accounts that had this user's name, and waits for the sessions to end.
+    /// COMPAT(c597d6f5): A node normally stops such sessions itself, but a node with an earlier Carrel version does
+    /// not.
     /// @return whether all the sessions have ended
     private boolean endFormerSessions(Owner user) throws InterruptedException {
         for (Session session : ofFormerAccounts(user, views.current()))

@@ -34,8 +34,8 @@ public record SharingJson(List<LinkJson> links, List<ParticipantJson> participan
     }
 
     /// @param link the ID of the sharing link that the participant used; null for administrators and in data from
-    ///     earlier Carrel versions
-    /// @param account the participant's account ID; null in data from earlier Carrel versions
+    ///     earlier Carrel versions. COMPAT(c597d6f5)
+    /// @param account the participant's account ID; null in data from earlier Carrel versions. COMPAT(c597d6f5)
     public record ParticipantJson(
             String user,
             String role,
@@ -44,6 +44,7 @@ public record SharingJson(List<LinkJson> links, List<ParticipantJson> participan
             @Nullable String link,
             @Nullable String account) {}
 
+    /// COMPAT(c597d6f5): Older nodes omit `account`.
     public record RequestJson(
             String by, String role, Instant until, @Nullable String account) {}
 
@@ -80,8 +81,8 @@ public record SharingJson(List<LinkJson> links, List<ParticipantJson> participan
 
     /// Returns the ID of the sharing link that the participant used.
     ///
-    /// Earlier Carrel versions did not record this ID. A participant inherits the link's role and expiry time, so
-    /// for old data this method finds the link by those values.
+    /// COMPAT(c597d6f5): Earlier Carrel versions did not record this ID. A participant inherits the link's role and
+    /// expiry time, so for old data this method finds the link by those values.
     private Optional<String> linkOf(ParticipantJson guest) {
         if (guest.link != null || guest.account != null) return Optional.ofNullable(guest.link);
         return links.stream()

@@ -59,8 +59,8 @@ final class BrandedFiles {
         return HexFormat.of().formatHex(Digests.sha256(inputs), 0, VERSION_BYTES);
     }
 
-    /// A request for another version gets this node's file, which the browser must revalidate. This happens during
-    /// a rolling upgrade, and in a page that was opened before an upgrade.
+    /// A request for another version gets this node's file, which the browser must revalidate. COMPAT(0.17.0): This
+    /// happens during a rolling upgrade, and in a page that was opened before an upgrade.
     /// @param path a path relative to `web/`, with or without a version
     Optional<Answer.Whole> serve(RequestHead head, String path) {
         Matcher versioned = VERSIONED.matcher(path);

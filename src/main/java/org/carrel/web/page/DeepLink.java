@@ -44,7 +44,7 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
     /// An anonymous visitor opens an app in two consecutive requests. This query parameter marks the second.
     static final String ENTER = "carrel-enter";
     private static final Set<String> START_PARAMETERS = Set.of(ASK, TICKET, ELSEWHERE, ON, SAFE, ENTER);
-    /// The name of the queue ticket parameter in earlier versions.
+    /// COMPAT(cd1a2a9): The name of the queue ticket parameter in earlier versions.
     private static final String LEGACY_TICKET = "ticket";
 
     /// The kinds of app in which the toolbar can open a folder (`editorfolder.js`).

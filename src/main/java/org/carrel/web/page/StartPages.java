@@ -57,8 +57,8 @@ record StartPages(
         Auth auth,
         PortalSettings settings,
         MachineAppStarter machineApps) {
-    /// The query parameter that older links use instead of `carrel-on` to select a node. The app receives this
-    /// parameter too.
+    /// COMPAT(cd1a2a9): The query parameter that older links use instead of `carrel-on` to select a node. The app
+    /// receives this parameter too.
     private static final String LEGACY_NODE_PARAMETER = "on";
     /// The path of the sessions resource, relative to the API root.
     private static final String SESSIONS = ApiProtocol.SESSIONS.substring(ApiProtocol.ROOT.length());

@@ -224,7 +224,7 @@ record ToolbarPages(
         try (var lease = open.lease()) {
             lease.recordInput(1);
         }
-        // An older gateway could not sign out of an editor that has outlasted the portal cookie.
+        // COMPAT(0.17.0): An older gateway could not sign out of an editor that has outlasted the portal cookie.
         if (MinimumVersion.V0_18.isMissedByAGateway(lookup.views().current())) return Answer.empty(204);
         return SignInPages.withHeaders(
                 Answer.empty(204),

@@ -20,9 +20,9 @@ import org.carrel.session.access.Document;
 import org.carrel.session.access.Documents;
 import org.jspecify.annotations.Nullable;
 
-/// Answers the session endpoints for documents, which had sessions until 0.10.0. A program sees a session that is
-/// ready at once, but nothing runs and nothing is listed. Each method returns empty if the call is not about a document
-/// that the caller may read.
+/// COMPAT(0.10.0): Answers the session endpoints for documents, which had sessions until 0.10.0. A program sees a
+/// session that is ready at once, but nothing runs and nothing is listed. Each method returns empty if the call is not
+/// about a document that the caller may read.
 public final class DocumentSessions {
     /// How long this gateway reports a stopped document as ended, for programs that wait for that state.
     private static final Duration ENDED_TIME = Duration.ofMinutes(1);

@@ -197,8 +197,8 @@ public final class NodeMapper {
         return NodeFacts.empty(name, "", Instant.EPOCH, new Capacity(Resources.NONE, 0, 1));
     }
 
-    /// Returns the node's metadata without the `grant.` entries. Earlier Carrel versions store a user's quota
-    /// increases in those entries, which other users must not see.
+    /// Returns the node's metadata without the `grant.` entries. COMPAT(c597d6f5): Earlier Carrel versions store a
+    /// user's quota increases in those entries, which other users must not see.
     private static Map<String, String> visibleMetadata(NodeFacts facts) {
         Map<String, String> shown = new TreeMap<>(facts.metadata().entries());
         shown.keySet().removeIf(key -> key.startsWith("grant."));

@@ -218,7 +218,7 @@ public record SessionResources(
         View view = views.current();
         Optional<Session> unreachable = view.live(key)
                 .filter(it -> apiCall.owns(it) && view.unreachableSince(it).isPresent());
-        // A document may still have a session from an earlier version of Carrel.
+        // COMPAT(0.10.0): A document may still have a session from an earlier version of Carrel.
         boolean isRunning = view.live(key).filter(apiCall::owns).isPresent() && unreachable.isEmpty();
         Optional<Answer> document = isRunning ? Optional.empty() : documents.start(apiCall, key);
         if (document.isPresent()) return document.get();

@@ -92,7 +92,7 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
 
     private record OfNode(List<Report> reports, List<String> changedOriginals) {}
 
-    /// A node that runs 0.10.0 lacks this call, and its reports must still be listed.
+    /// COMPAT(0.10.0): A node that runs 0.10.0 lacks this call, and its reports must still be listed.
     private static List<String> changedOriginals(Node node, AppId app) throws InterruptedException {
         try {
             return node.changedOriginals(app);

@@ -7,6 +7,6 @@ public enum Completeness {
     FILES_MISSING,
     /// A whole node, home directory or other part of the backup is missing.
     PARTS_MISSING,
-    /// No result is recorded. Either an older Carrel version made the backup, or the record was lost.
+    /// No result is recorded. COMPAT(c597d6f5): Either an older Carrel version made the backup, or the record was lost.
     UNKNOWN
 }

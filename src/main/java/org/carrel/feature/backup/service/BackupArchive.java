@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// it has been read. Extracting to standard output joins the pieces: `tar xzOf FILE n1/homes/ada.tar | tar t`.
 @RequiredFields
 public final class BackupArchive {
-    /// The version of the backup format. Formats 1 and 2 have the same layout. The number was raised so that old
-    /// Carrel releases, which have no replicated store, refuse the backup.
+    /// The version of the backup format. Formats 1 and 2 have the same layout. COMPAT(c597d6f5): The number was raised
+    /// so that old Carrel releases, which have no replicated store, refuse the backup.
     static final int FORMAT = 2;
     static final String MANIFEST = "manifest.json";
     static final String END = "end.json";
@@ -71,7 +71,7 @@ public final class BackupArchive {
     /// The last entry of an archive.
     /// @param parts the parts that were received completely
     /// @param missing a message for each item that is not in the backup
-    /// @param moved the homes that moved during the backup. Carrel 0.17.0 does not write this list
+    /// @param moved the homes that moved during the backup. COMPAT(0.17.0): Carrel 0.17.0 does not write this list
     public record Trailer(
             List<CompletePart> parts,
             List<String> missing,

@@ -15,8 +15,8 @@ public record BackupOutcome(Completeness completeness, List<String> missing) {
         missing = List.copyOf(missing);
     }
 
-    /// Returns the messages that make a backup incomplete. Notes are in the same list, after their node's name, so that
-    /// earlier versions pass them on and print them.
+    /// Returns the messages that make a backup incomplete. COMPAT(0.10.0): Notes are in the same list, after their
+    /// node's name, so that earlier versions pass them on and print them.
     public static List<String> failures(List<String> missing) {
         return missing.stream()
                 .filter(it -> !it.startsWith(": " + AttachedHomes.NOTE, it.indexOf(':')))

@@ -58,7 +58,7 @@ public record ClusterBackup(
     /// If a node fails to respond this many times in a row, the backup skips the rest of that node's data. Each
     /// further attempt could take minutes.
     private static final int MAX_UNANSWERED = 3;
-    /// Carrel 0.17.0 and earlier end their list of parts at this length, without a message.
+    /// COMPAT(0.17.0): Carrel 0.17.0 and earlier end their list of parts at this length, without a message.
     static final int MAX_PARTS_OF_OLDER_NODE = 25_000;
 
     @Override

@@ -201,7 +201,7 @@ public final class NodeRestore implements AutoCloseable {
         FilesRestore restore = new FilesRestore(isKept, suffix, Privileges.isRoot(), trusted::contains);
         for (StateDirectory whole : REPLACED_WHOLE)
             restore.setAsideContent(whole.in(state)).ifPresent(formerState::add);
-        // The backup decides which defaults apply, and a backup of 0.10 or earlier lacks this file.
+        // COMPAT(0.10.0): The backup decides which defaults apply, and a backup of 0.10 or earlier lacks this file.
         Files.deleteIfExists(InstallationDefaults.file(state));
         restoredFiles = restore.restore(from);
         settings = load();

@@ -101,7 +101,8 @@ record AssignmentAlerts(CourseStorage storage, InstantSource time) implements Al
         return unread == 0 ? Optional.empty() : alert(UNREAD, file, "count", unread);
     }
 
-    /// In Carrel 0.10.0, an archive ended with its course and its lecturer. That needs no attention after an upgrade.
+    /// COMPAT(0.10.0): In Carrel 0.10.0, an archive ended with its course and its lecturer. That needs no attention
+    /// after an upgrade.
     private boolean wasDiscarded(Assignment assignment, CourseFile file) {
         StoredFile state = storage.store().stateOf(file);
         return state.stored() == null

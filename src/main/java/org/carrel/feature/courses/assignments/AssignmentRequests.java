@@ -129,7 +129,8 @@ record AssignmentRequests(
         }
     }
 
-    /// Saves work that a gateway of Carrel 0.10.0 would never do, and therefore makes this gateway responsible.
+    /// COMPAT(0.10.0): Saves work that a gateway of Carrel 0.10.0 would never do, and therefore makes this gateway
+    /// responsible.
     void saveAndClaim(Assignment assignment, StoreStep step) {
         save(() -> {
             store.change(assignment, (it, writer) -> it.withGateway(node, writer));

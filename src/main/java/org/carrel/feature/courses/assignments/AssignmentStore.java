@@ -30,7 +30,7 @@ public final class AssignmentStore {
     private static final RecordType<StudentWork> WORK = RecordType.of(
                     "student-work", StudentWork.class, StudentWork::merged, MAX_STUDENT_RECORDS)
             .keptUntil(StudentWork::expires);
-    // These are separate types, because Carrel 0.10.0 would drop new fields from the types above.
+    // COMPAT(0.10.0): These are separate types, because Carrel 0.10.0 would drop new fields from the types above.
     private static final RecordType<Delivery> DELIVERIES = RecordType.of(
                     "handout-deliveries", Delivery.class, Delivery::merged, MAX_STUDENT_RECORDS)
             .keptUntil(Delivery::expires);
@@ -251,7 +251,7 @@ public final class AssignmentStore {
         supplements.awaitReplication();
     }
 
-    /// Returns empty before the handout, and for a handout by Carrel 0.10.0.
+    /// COMPAT(0.10.0): Returns empty before the handout, and for a handout by Carrel 0.10.0.
     Optional<Delivery> deliveryOf(Assignment assignment, AccountId student) {
         return deliveries.get(key(assignment, student));
     }

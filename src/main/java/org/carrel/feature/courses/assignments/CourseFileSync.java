@@ -16,8 +16,9 @@ import org.carrel.feature.files.api.HomePath;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies into a course's storage whatever it lacks, and gives a staff member one copy of each archive. The storage
-/// lacks a file that Carrel 0.10.0 wrote, that was written while the storage was unavailable, or that a failover lost.
+/// Copies into a course's storage whatever it lacks, and gives a staff member one copy of each archive.
+/// COMPAT(0.10.0): The storage lacks a file that Carrel 0.10.0 wrote, that was written while the storage was
+/// unavailable, or that a failover lost.
 final class CourseFileSync implements AssignmentScheduler.Task {
     private static final Logger LOG = LoggerFactory.getLogger(CourseFileSync.class);
 

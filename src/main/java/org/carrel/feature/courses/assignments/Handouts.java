@@ -154,7 +154,7 @@ final class Handouts implements AssignmentScheduler.Task {
         HomeVersion before = homes.versionOf(student);
         boolean wasSent = store.workOf(assignment, student).handedOut();
         Optional<Delivery> earlier = store.deliveryOf(assignment, student);
-        // Carrel 0.10.0 left no marker.
+        // COMPAT(0.10.0): Carrel 0.10.0 left no marker.
         HomePath evidence = earlier.isPresent() ? definition.handoutMarker() : definition.studentFolder();
         // Without a marker, a folder that is missing after its collection was probably removed by the student.
         boolean isSettled = earlier.isEmpty() && assignment.isCollected();

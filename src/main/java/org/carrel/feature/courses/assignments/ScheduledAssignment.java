@@ -8,9 +8,9 @@ import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.jspecify.annotations.Nullable;
 
-/// An assignment that is handed out later. It enters the record type of assignments only at its start, because Carrel
-/// 0.10.0 would hand it out at once. The component names are stored and must not change.
-/// @param usedStart the earliest start on which a gateway has acted. Carrel 0.17.0 does not record it
+/// An assignment that is handed out later. COMPAT(0.10.0): It enters the record type of assignments only at its start,
+/// because Carrel 0.10.0 would hand it out at once. The component names are stored and must not change.
+/// @param usedStart the earliest start on which a gateway has acted. COMPAT(0.17.0): Carrel 0.17.0 does not record it
 public record ScheduledAssignment(
         Assignment assignment,
         Latest<Instant> start,

@@ -35,7 +35,8 @@ public record StoredFile(
         return stored != null && !isLost() && !storage.replaces(stored);
     }
 
-    /// A missing file that the course never had is not lost: Carrel 0.10.0 gave it to a user, who was free to move it.
+    /// COMPAT(0.10.0): A missing file that the course never had is not lost: Carrel 0.10.0 gave it to a user, who was
+    /// free to move it.
     boolean isLost() {
         return stored != null && problem.value().isMissing();
     }

@@ -8,8 +8,8 @@ import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one assignment for one student, as far as Carrel 0.10.0 would drop it from [StudentWork]. The
-/// component names are stored and must not change.
+/// COMPAT(0.10.0): The state of one assignment for one student, as far as Carrel 0.10.0 would drop it from
+/// [StudentWork]. The component names are stored and must not change.
 /// @param changes what each collection found, by the collection's ID
 /// @param received the newest version of the student's home that has each supplement, by the supplement's ID
 /// @param problem why the last attempt to deliver a supplement failed, or an empty string

@@ -55,7 +55,7 @@ public record CourseRecord(
             ChangeCounts.NONE);
 
     public CourseRecord {
-        // Version 0.10.0 does not have these fields.
+        // COMPAT(0.10.0): Version 0.10.0 does not have these fields.
         editors = Objects.requireNonNullElse(editors, Latest.initial(false));
         allowedApps = Objects.requireNonNullElse(allowedApps, ALL_ALLOWED);
     }
@@ -94,7 +94,7 @@ public record CourseRecord(
         List<AppId> allowed = apps.value().stream()
                 .filter(app -> allowedApps.get(app.value()).inForce())
                 .toList();
-        // A course needs an app, and an earlier version adds one without lifting its removal.
+        // COMPAT(c597d6f5): A course needs an app, and an earlier version adds one without lifting its removal.
         return allowed.isEmpty() || apps.fromEarlierVersion() ? apps.value() : allowed;
     }
 

@@ -11,8 +11,9 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.feature.courses.model.CourseRecord;
 
-/// Empties the groups of deleted courses. A student can join while another node deletes the course, and earlier
-/// versions of Carrel leave the group behind. The stored groups are corrected, so that those versions follow too.
+/// Empties the groups of deleted courses. COMPAT(0.10.0): A student can join while another node deletes the course, and
+/// earlier versions of Carrel leave the group behind. The stored groups are corrected, so that those versions follow
+/// too.
 public final class DeletedCourseGroups implements Loop.Backlog {
     private final Set<String> groups = ConcurrentHashMap.newKeySet();
     private final UserService users;

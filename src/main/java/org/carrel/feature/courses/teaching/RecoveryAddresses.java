@@ -7,8 +7,8 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.api.CourseConfirmations;
 import org.carrel.feature.users.api.StudentAccounts;
 
-/// Tracks the confirmations of class list addresses that are stored in enrollments. Version 0.10.0 and the route
-/// `confirmAddress` store them there, whereas the portal now uses the account page (ADR 123).
+/// Tracks the confirmations of class list addresses that are stored in enrollments. COMPAT(0.10.0): Version 0.10.0 and
+/// the route `confirmAddress` store them there, whereas the portal now uses the account page (ADR 123).
 record RecoveryAddresses(Rosters rosters, StudentAccounts accounts) implements CourseConfirmations {
     /// Returns the value that confirms the user's current address, or empty if no link can be sent to the user.
     Optional<String> stampOf(UserId user) {

@@ -135,7 +135,7 @@ public final class ClusterFileManager implements FileManager {
         try {
             filesAt(entry).change(entry.account(), "share", entry.path());
         } catch (FileFailure failure) {
-            // The worker of an older node denies every operation that it does not know.
+            // COMPAT(0.17.0): The worker of an older node denies every operation that it does not know.
             if (failure.reason() != Reason.DENIED
                     || !MinimumVersion.V0_18.isMetByAll(homes.router().views().current())) throw failure;
             throw new FileFailure(
@@ -174,7 +174,7 @@ public final class ClusterFileManager implements FileManager {
         FileEntries link = () -> Optional.ofNullable(unsent.poll());
         AccountFiles.Added added =
                 homes.addTree(account, TreeWriter.Mode.RESTORE, path.parent(), link, new SkippedEntries());
-        // A node of 0.17.0 cannot restore a link.
+        // COMPAT(0.17.0): A node of 0.17.0 cannot restore a link.
         if (added.skipped().stream().anyMatch(it -> it.cause() == AccountFiles.Skipped.Cause.LINK))
             throw new FileFailure(Reason.WRONG_TYPE);
         if (added.files() == 0) throw new FileFailure(Reason.EXISTS);

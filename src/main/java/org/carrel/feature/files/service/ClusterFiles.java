@@ -271,7 +271,7 @@ public final class ClusterFiles implements AccountFiles {
         try (WorkerConnection worker = router().open(account, Access.MEASURE)) {
             List<FileEntry> largest = new ArrayList<>();
             Frame result = collect(worker, largest, "measure", folder);
-            // Carrel 0.10.0 does not report the size of saved workspaces.
+            // COMPAT(0.10.0): Carrel 0.10.0 does not report the size of saved workspaces.
             long workspaces = folder.isRoot() && result.hasField(2) ? result.count(2) : 0;
             long exempt =
                     workspaces == 0 ? 0 : Math.min(workspaces, limits.get().workspaceAllowanceBytes(account));

@@ -109,8 +109,8 @@ final class DeletedSearch {
         while (isEntry(current)) current = home.receive();
     }
 
-    /// A folder of any version is searched, even if a file or link has since taken its name. A worker of 0.17.0
-    /// reports only the type in the newest version.
+    /// A folder of any version is searched, even if a file or link has since taken its name. COMPAT(0.17.0): A worker
+    /// of 0.17.0 reports only the type in the newest version.
     private static boolean wasFolder(Frame earlier) throws FileFailure {
         return earlier.hasField(WAS_FOLDER_FIELD)
                 ? earlier.count(WAS_FOLDER_FIELD) == 1

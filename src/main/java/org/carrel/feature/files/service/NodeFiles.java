@@ -17,7 +17,7 @@ public interface NodeFiles {
 
     /// @param versionMillis the time of the snapshot, for `Access.SNAPSHOT`
     /// @param isArchive whether to send the home as a tar archive instead of running a worker
-    /// @param purpose the name of a [Purpose]. Carrel 0.10.0 does not send it
+    /// @param purpose the name of a [Purpose]. COMPAT(0.10.0): Carrel 0.10.0 does not send it
     record Start(
             String account,
             Access access,
@@ -39,7 +39,7 @@ public interface NodeFiles {
     /// Either the ID of the new operation, or the reason why it cannot start now.
     /// @param retryOn the node to ask again, if the home is moving or has moved. The operation then exists, but
     ///     only
-    ///     reports that failure, as Carrel 0.17.0 expects
+    ///     reports that failure, as Carrel 0.17.0 expects. COMPAT(0.17.0)
     record Started(
             @Nullable String id,
             @Nullable String refusal,
@@ -58,7 +58,8 @@ public interface NodeFiles {
 
     Started start(Start request) throws IOException, InterruptedException;
 
-    /// This is a call of its own, because Carrel 0.10.0 would ignore a new field and change the home instead.
+    /// COMPAT(0.10.0): This is a call of its own, because Carrel 0.10.0 would ignore a new field and change the home
+    /// instead.
     Started startInFolder(Start request, GroupFolder folder) throws IOException, InterruptedException;
 
     /// Returns the rest of a group folder's quota. Only the folder's node can measure the folder.

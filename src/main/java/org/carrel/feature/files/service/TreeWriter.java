@@ -26,7 +26,8 @@ record TreeWriter(WorkerConnection worker, Mode mode, SkippedEntries skipped) {
 
     AccountFiles.Added write(HomePath folder, long remainingBytes, FileEntries entries)
             throws IOException, InterruptedException {
-        // A worker of 0.17.0 would create a folder in place of a link, and does not report blocked entries.
+        // COMPAT(0.17.0): A worker of 0.17.0 would create a folder in place of a link, and does not report blocked
+        // entries.
         boolean isExtended = worker.request("add", folder, remainingBytes, true)
                 .expect(Frame.RESULT)
                 .consistsOf("extended");

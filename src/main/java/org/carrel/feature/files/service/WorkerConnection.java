@@ -71,7 +71,8 @@ final class WorkerConnection extends BulkInputStream {
         return receive();
     }
 
-    /// Starts an operation that accepts further requests. Carrel 0.10.0 has no such operations, and denies them.
+    /// Starts an operation that accepts further requests. COMPAT(0.10.0): Carrel 0.10.0 has no such operations, and
+    /// denies them.
     void startInteractive(Object... fields) throws IOException {
         try {
             request(fields).expect(Frame.RESULT);

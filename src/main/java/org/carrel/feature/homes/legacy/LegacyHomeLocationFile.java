@@ -14,8 +14,8 @@ import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the file `home/book`, in which earlier Carrel versions stored the locations of home directories. A line `node
-/// NAME` gives this node's name. A line `home USER NODE VERSION` gives one location.
+/// COMPAT(c597d6f5): Reads the file `home/book`, in which earlier Carrel versions stored the locations of home
+/// directories. A line `node NAME` gives this node's name. A line `home USER NODE VERSION` gives one location.
 /// @param node the name that this node had when the file was written
 record LegacyHomeLocationFile(Optional<NodeName> node, HomeLocations locations) {
     static final Path PATH = Path.of("home", "book");

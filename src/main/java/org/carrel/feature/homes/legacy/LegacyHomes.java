@@ -24,9 +24,9 @@ import org.carrel.peer.legacy.LegacyCall;
 import org.carrel.peer.legacy.LegacyState;
 import org.carrel.peer.rpc.NodeCall;
 
-/// Imports and exchanges home directory locations in the format of earlier Carrel versions. In those versions, each
-/// node announces a digest of its list of locations. If another node's digest differs, the node fetches that node's
-/// whole list.
+/// COMPAT(c597d6f5): Imports and exchanges home directory locations in the format of earlier Carrel versions. In those
+/// versions, each node announces a digest of its list of locations. If another node's digest differs, the node fetches
+/// that node's whole list.
 public final class LegacyHomes implements LegacyState {
     public static final String PATH = "/v1/home/book";
     public static final NodeCall<Request, LocationList> CALL =

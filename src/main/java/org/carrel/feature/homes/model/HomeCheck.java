@@ -85,8 +85,8 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
     }
 
     private boolean isBetter(Replica replica) {
-        // An unlabeled replica is stored by an earlier version of Carrel, which reports neither the replica's age nor
-        // its content.
+        // COMPAT(c597d6f5): An unlabeled replica is stored by an earlier version of Carrel, which reports neither the
+        // replica's age nor its content.
         if (replica.label().equals(HomeLabel.NONE)) return !home.exists();
         // A move was interrupted before its files took the place of a directory that an app without files has left.
         if (replica.holder().equals(node)
@@ -107,8 +107,8 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
                 .equals(home.label().lineage().map(Lineage::home));
     }
 
-    /// Returns whether the home directory lost its history after this node sent the replica. This happens when a
-    /// backup from an earlier Carrel version is restored over the directory.
+    /// Returns whether the home directory lost its history after this node sent the replica. COMPAT(c597d6f5): This
+    /// happens when a backup from an earlier Carrel version is restored over the directory.
     private boolean wasReplaced(Replica replica) {
         return replica.source().equals(node)
                 && replica.generation() > 0

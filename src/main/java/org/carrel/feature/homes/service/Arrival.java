@@ -166,7 +166,7 @@ final class Arrival {
         formerLocation = Optional.of(new Entry(from.orElseThrow(), location.version() - 1, location.account()));
     }
 
-    /// Returns the location that the source node has handed over. A node of 0.17.0 does not report it.
+    /// Returns the location that the source node has handed over. COMPAT(0.17.0): A node of 0.17.0 does not report it.
     Optional<Entry> formerLocation() {
         return formerLocation;
     }

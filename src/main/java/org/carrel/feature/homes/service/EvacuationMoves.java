@@ -110,6 +110,7 @@ public final class EvacuationMoves {
     }
 
     /// Returns the reports of the nodes that can take homes from the given node.
+    /// COMPAT(0.17.0): A drain moves no home to an older node.
     static List<OtherNode.Hint> destinations(View view, NodeName from) {
         return view.others().values().stream()
                 .filter(other ->

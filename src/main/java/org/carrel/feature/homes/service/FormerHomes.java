@@ -7,7 +7,8 @@ import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.Owner;
 
-/// Recognizes the current and former home directories that an earlier Carrel version left on this node.
+/// COMPAT(c597d6f5): Recognizes the current and former home directories that an earlier Carrel version left on this
+/// node.
 ///
 /// Those directories have no `Lineage`. Neither do the directories of apps that keep no files. To tell them apart, this
 /// class considers only directories that existed when Carrel started.

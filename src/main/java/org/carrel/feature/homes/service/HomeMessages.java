@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class HomeMessages {
     private HomeMessages() {}
 
-    /// @param known the digests of the caller's locations, or null for all locations. Carrel 0.17.0 neither
-    ///     sends nor reads this field
+    /// @param known the digests of the caller's locations, or null for all locations. COMPAT(0.17.0): Carrel 0.17.0
+    ///     neither sends nor reads this field
     public record LocationsRequest(@Nullable BucketDigests known) {}
 
     public record Locations(List<Line> homes) {
@@ -45,7 +45,8 @@ public final class HomeMessages {
     }
 
     /// The location of one home directory.
-    /// @param account absent if the sender runs an earlier Carrel version, or if the owner is not a person
+    /// @param account absent if the sender runs an earlier Carrel version, or if the owner is not a person.
+    ///     COMPAT(c597d6f5)
     public record Line(
             String user,
             String node,
@@ -112,7 +113,7 @@ public final class HomeMessages {
         }
     }
 
-    /// @param terms Carrel 0.17.0 neither sends nor reads this field
+    /// @param terms Carrel 0.17.0 neither sends nor reads this field. COMPAT(0.17.0)
     public record Open(String user, String to, @Nullable Terms terms) {
         record Terms(
                 String reason,
@@ -174,7 +175,7 @@ public final class HomeMessages {
     }
 
     /// @param refused the reason for a refusal, or null
-    /// @param canCommit false or absent if Carrel 0.17.0 sent the message
+    /// @param canCommit false or absent if Carrel 0.17.0 sent the message. COMPAT(0.17.0)
     public record Opened(@Nullable String parcel, @Nullable String refused, boolean viaReplica, boolean canCommit) {
         public static Opened of(Answer<HomeService.Opened> answer) {
             return switch (answer) {
@@ -203,6 +204,7 @@ public final class HomeMessages {
         }
     }
 
+    /// COMPAT(0.10.0): Older nodes omit `refusedMessage`.
     /// @param refused the reason why no move was started, or null
     public record MaybeMove(
             @Nullable Move move,

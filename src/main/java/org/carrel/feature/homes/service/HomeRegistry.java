@@ -36,7 +36,7 @@ public final class HomeRegistry implements HomeLocator {
     public static final String NAME_FILE = "node";
     /// The file that lists the nodes whose homes were restored to this disk, one per line.
     private static final String TAKEN_OVER_FILE = "taken-over";
-    /// Carrel 0.17.0 cannot list more locations, so the limit applies while such a node is a member.
+    /// COMPAT(0.17.0): Carrel 0.17.0 cannot list more locations, so the limit applies while such a node is a member.
     static final int MAX_WITH_OLDER_NODES = 20_000;
 
     private final NodeName me;

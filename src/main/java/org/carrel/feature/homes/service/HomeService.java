@@ -56,12 +56,13 @@ public interface HomeService {
     /// restarts.
     Optional<Move> latest(Owner user) throws IOException, InterruptedException;
 
-    /// Returns what only this node knows of its moves and replicas. Carrel 0.17.0 lacks this call.
+    /// Returns what only this node knows of its moves and replicas. COMPAT(0.17.0): Carrel 0.17.0 lacks this call.
     default Overview overview() throws IOException, InterruptedException {
         return new Overview(List.of(), Optional.empty());
     }
 
-    /// Reads this node's disk, and returns the lineage of each home that has files. Carrel 0.17.0 lacks this call.
+    /// Reads this node's disk, and returns the lineage of each home that has files. COMPAT(0.17.0): Carrel 0.17.0 lacks
+    /// this call.
     Map<Owner, Lineage> homesOnDisk() throws IOException, InterruptedException;
 
     /// @param moves the running and failed moves to this node
@@ -85,14 +86,15 @@ public interface HomeService {
             boolean hasReplica,
             long spareBytes,
             Optional<Duration> timeLimit) {
-        /// Returns the order of a manual move with an archive, which is the only kind in Carrel 0.17.0.
+        /// COMPAT(0.17.0): Returns the order of a manual move with an archive, which is the only kind in Carrel 0.17.0.
         public static Order ofArchive(Owner user, NodeName to) {
             return new Order(user, to, MoveReason.MANUAL, false, false, Long.MAX_VALUE, Optional.empty());
         }
     }
 
     /// @param viaReplica false if the source sends an archive
-    /// @param canCommit false if the source runs Carrel 0.17.0, which leaves the new location to the destination
+    /// @param canCommit false if the source runs Carrel 0.17.0, which leaves the new location to the destination.
+    ///     COMPAT(0.17.0)
     record Opened(String id, boolean viaReplica, boolean canCommit) {}
 
     /// Waits up to half a second for the end of a transfer to the destination's replica.

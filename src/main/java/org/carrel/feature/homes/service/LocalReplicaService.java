@@ -246,8 +246,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         if (!offer.isReturn() && offer.label().isOfFormerHome()) return registry.isHere(user);
         if (!offer.isReturn())
             return !sender.equals(homes.me()) && registry.of(user).equals(Optional.of(sender));
-        // Earlier versions do not send the account of returned files, so the sender must then be a former node of this
-        // home.
+        // COMPAT(c597d6f5): Earlier versions do not send the account of returned files, so the sender must then be a
+        // former node of this home.
         return registry.isHere(user)
                 && (offer.label().account().isPresent()
                         || list.restored().stream()
@@ -327,8 +327,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     /// If a verification fails, the next transfer skips it. A home directory that is too large to verify is thus
     /// still replicated.
     private Instant verifiedAt(Owner user, Instant now) {
-        // A replica from an earlier Carrel version is first verified when it is a week old. Otherwise the upgrade would
-        // verify all replicas at once.
+        // COMPAT(c597d6f5): A replica from an earlier Carrel version is first verified when it is a week old. Otherwise
+        // the upgrade would verify all replicas at once.
         Optional<Instant> last = stored.of(user)
                 .or(() -> stored.ofFormerHome(user))
                 .map(replica ->

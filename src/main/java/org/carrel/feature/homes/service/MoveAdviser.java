@@ -81,6 +81,7 @@ public record MoveAdviser(
         if (!hasReplicas)
             return Optional.of(
                     Message.of("home.moves-need-replicas", "automatic moves need replicas, which are turned off"));
+        // COMPAT(0.17.0): Older nodes do not support automatic moves.
         if (MinimumVersion.V0_18.isMissedByANode(views.current()))
             return Optional.of(
                     Message.of("home.moves-need-upgrade", "automatic moves start when all nodes have been upgraded"));

@@ -170,7 +170,7 @@ final class OutgoingMoves implements AutoCloseable {
         });
     }
 
-    /// A manual move may go to a node of 0.17.0, which takes the home without asking again.
+    /// COMPAT(0.17.0): A manual move may go to a node of 0.17.0, which takes the home without asking again.
     private Duration timeoutOf(Order order) {
         OtherNode destination = parts.views.current().others().get(order.to());
         boolean isGone = destination == null || destination.state() == OtherNode.State.UNREACHABLE;

@@ -57,6 +57,7 @@ public record RemainingCopies(
                 .filter(each -> each.getValue().full().isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
+        // COMPAT(0.17.0): An older home node replaces a replica only at its next update.
         List<NodeName> older = MinimumVersion.V0_18.nodesInDoubt(view);
         List<Owner> orphaned = new ArrayList<>();
         List<Owner> unplaced = new ArrayList<>();

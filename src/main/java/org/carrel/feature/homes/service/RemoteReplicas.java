@@ -22,7 +22,7 @@ record RemoteReplicas(RemoteNode node, InventoryCache cache) implements ReplicaS
         return cache.refresh(node.address(), this::changesSince);
     }
 
-    /// The response is filtered, because Carrel 0.17.0 sends the entries of all users.
+    /// COMPAT(0.17.0): The response is filtered, because Carrel 0.17.0 sends the entries of all users.
     @Override
     public Inventory inventoryOf(Owner user) throws IOException, InterruptedException {
         ReplicaMessages.Query query = new ReplicaMessages.Query(null, user.value());

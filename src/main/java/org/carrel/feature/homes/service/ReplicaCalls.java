@@ -32,7 +32,8 @@ public final class ReplicaCalls {
             (server, peer, request) -> run(
                     server, service -> ReplicaMessages.Receiving.of(service.receive(request.offer(), peer.node()))));
 
-    /// The home node makes this call only if the replica has a fingerprint, so Carrel 0.17.0 never gets it.
+    /// COMPAT(0.17.0): The home node makes this call only if the replica has a fingerprint, so Carrel 0.17.0 never gets
+    /// it.
     public static final NodeCall<ReplicaMessages.Confirm, ReplicaMessages.Confirmation> CONFIRM = new NodeCall<>(
             "/v1/replica/confirm",
             AGENTS,

@@ -29,10 +29,12 @@ import org.slf4j.LoggerFactory;
 /// restored <user> <former node> <time in ms>
 /// returned <user> <former node> <time in ms> <folder>
 /// ```
-/// For replicas, the directories on disk are authoritative; see `reconcile`. The replica lines describe replicas that
-/// an earlier version left without a label, and let that version find the replicas if an upgrade fails.
+/// For replicas, the directories on disk are authoritative; see `reconcile`. COMPAT(c597d6f5): The replica lines
+/// describe replicas that an earlier version left without a label, and let that version find the replicas if an upgrade
+/// fails.
 final class ReplicaList {
-    /// The list of a node's replicas must fit into one response, and Carrel 0.17.0 accepts no longer list.
+    /// COMPAT(0.17.0): The list of a node's replicas must fit into one response, and Carrel 0.17.0 accepts no longer
+    /// list.
     static final int MAX_REPLICAS = 20_000;
 
     private static final Logger log = LoggerFactory.getLogger(ReplicaList.class);

@@ -28,7 +28,8 @@ public final class ReplicaMessages {
 
     private ReplicaMessages() {}
 
-    /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message
+    /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message.
+    ///     COMPAT(c597d6f5)
     record Replica(
             String user,
             String home,
@@ -62,7 +63,7 @@ public final class ReplicaMessages {
         }
     }
 
-    /// Asks for a node's replicas. Carrel 0.17.0 sends neither field, and ignores both.
+    /// Asks for a node's replicas. COMPAT(0.17.0): Carrel 0.17.0 sends neither field, and ignores both.
     /// @param after asks only for the changes since an earlier response
     /// @param user asks only for this user's entries
     public record Query(@Nullable Cursor after, @Nullable String user) {
@@ -74,7 +75,7 @@ public final class ReplicaMessages {
     /// Lists the replicas that a node stores.
     /// @param full the reason why the node accepts no new replicas, or null if it accepts them
     /// @param changed the users whose entries this message replaces, or null if it replaces all entries
-    /// @param next the cursor for the next request, or null if an earlier version sent the message
+    /// @param next the cursor for the next request, or null if an earlier version sent the message. COMPAT(0.17.0)
     public record Kept(
             List<Replica> replicas,
             List<Replica> restored,
@@ -124,7 +125,7 @@ public final class ReplicaMessages {
         }
     }
 
-    /// @param details null if an earlier version sent the message
+    /// @param details null if an earlier version sent the message. COMPAT(0.10.0)
     record Problem(String what, String next, @Nullable Details details) {
         record Details(String key, Map<String, String> values, String severity, String subject, boolean clusterWide) {}
 
@@ -156,9 +157,10 @@ public final class ReplicaMessages {
     }
 
     /// @param rest the value of `Offer.isReturn`
-    /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message
-    /// @param handOver the value of `Offer.isHandOver`. Carrel 0.17.0 neither sends nor reads it
-    /// @param fingerprint null if Carrel 0.17.0 or earlier sent the message
+    /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message.
+    ///     COMPAT(c597d6f5)
+    /// @param handOver the value of `Offer.isHandOver`. COMPAT(0.17.0): Carrel 0.17.0 neither sends nor reads it
+    /// @param fingerprint null if Carrel 0.17.0 or earlier sent the message. COMPAT(0.17.0)
     public record Receive(
             String user,
             boolean rest,
@@ -244,6 +246,7 @@ public final class ReplicaMessages {
         }
     }
 
+    /// COMPAT(0.10.0): Older nodes omit `refusedMessage`.
     /// @param refused the reason why the home was not restored, or null on success
     public record Restored(
             @Nullable Replica replica,

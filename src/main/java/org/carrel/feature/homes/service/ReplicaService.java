@@ -40,7 +40,8 @@ public interface ReplicaService {
     /// A node's report on its replicas and home directories.
     /// @param replicas the replicas on this node's disk
     /// @param restored the replicas that became home directories on this node. The former home nodes may have more
-    ///     files. A former home node with an earlier Carrel version returns those files only if this list names it
+    ///     files. COMPAT(c597d6f5): A former home node with an earlier Carrel version returns those files only if this
+    ///     list names it
     /// @param returned the folders of files that former home nodes recently sent back to this node
     /// @param full the reason why this node accepts no transfers, if any
     /// @param problems the alerts about this node's home directories
@@ -52,8 +53,8 @@ public interface ReplicaService {
             List<Alert> problems) {
         static final Inventory EMPTY = new Inventory(List.of(), List.of(), List.of(), Optional.empty(), List.of());
 
-        /// The value of `full` during an evacuation. Nodes compare this text, so it must not change. A node with
-        /// Carrel 0.17.0 treats it like a full disk, and chooses another node at the next update.
+        /// The value of `full` during an evacuation. Nodes compare this text, so it must not change. COMPAT(0.17.0): A
+        /// node with Carrel 0.17.0 treats it like a full disk, and chooses another node at the next update.
         static final String EVACUATING = "the node is being evacuated";
 
         public Inventory {
@@ -121,7 +122,7 @@ public interface ReplicaService {
     /// @param at when the transfer or the last confirmed walk started, by the receiving node's clock
     /// @param missing the files that could not be read; usually empty
     record Replica(Owner user, NodeName home, Instant at, String missing, HomeLabel label, boolean isEmpty) {
-        /// Creates a replica without a label. Earlier Carrel versions report replicas this way.
+        /// Creates a replica without a label. COMPAT(c597d6f5): Earlier Carrel versions report replicas this way.
         public Replica(Owner user, NodeName home, Instant at, String missing) {
             this(user, home, at, missing, HomeLabel.NONE, false);
         }
@@ -141,7 +142,7 @@ public interface ReplicaService {
     record Returned(Owner user, NodeName from, Instant at, String folder) {}
 
     /// An offer to send a user's files.
-    /// @param label `HomeLabel.NONE` if the sender runs an earlier Carrel version
+    /// @param label `HomeLabel.NONE` if the sender runs an earlier Carrel version. COMPAT(c597d6f5)
     /// @param isReturn if false, the files update the replica. If true, the files that differ go into a new folder
     ///     in the user's home directory
     /// @param isHandOver whether the returned files are those of a removed user

@@ -60,7 +60,7 @@ final class SnapshotUnsharing implements AutoCloseable {
                 if (reserve.problem(Long.MAX_VALUE).isPresent() || !files.unshareSnapshots(user)) pending.remove(user);
             } catch (IOException failed) {
                 pending.remove(user);
-                // A starter of an earlier release refuses the request for every user.
+                // COMPAT(0.17.0): A starter of an earlier release refuses the request for every user.
                 if (!hasFailed)
                     log.warn("could not separate snapshots from a home user={} cause={}", user, failed.toString());
                 hasFailed = true;

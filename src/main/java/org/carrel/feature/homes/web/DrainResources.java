@@ -87,6 +87,7 @@ public record DrainResources(Views views, Nodes nodes, Function<NodeName, DrainI
                 .orElseThrow(() -> apiCall.refuse(404, NotFoundErrors.nodeNotFound(view)));
     }
 
+    /// COMPAT(0.17.0): An older node cannot move its homes away when it is drained.
     private boolean isOlder(NodeName name) {
         return Optional.ofNullable(views.current().others().get(name))
                 .flatMap(OtherNode::hint)

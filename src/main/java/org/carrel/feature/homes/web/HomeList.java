@@ -7,7 +7,7 @@ import java.util.Objects;
 /// @param silent the nodes that did not respond, whose replicas are not listed
 public record HomeList(List<HomeInfo> items, List<String> silent) {
     public HomeList {
-        // Version 0.10.0 does not send this field.
+        // COMPAT(0.10.0): Version 0.10.0 does not send this field.
         silent = Objects.requireNonNullElse(silent, List.of());
     }
 }

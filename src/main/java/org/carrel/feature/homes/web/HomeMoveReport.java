@@ -51,7 +51,8 @@ public record HomeMoveReport(
         return new HomeMoveList(true, counts(Map.of()), own, null, null);
     }
 
-    /// A node that does not respond, or runs Carrel 0.17.0, contributes no running moves and no replicas.
+    /// COMPAT(0.17.0): A node that does not respond, or runs Carrel 0.17.0, contributes no running moves and no
+    /// replicas.
     HomeMoveList forAdministrators() throws InterruptedException {
         Nodes.Query<Overview> query = node -> node.api(HomeService.class).overview();
         Map<NodeName, Overview> overviews =

@@ -22,7 +22,7 @@ import org.carrel.feature.pools.service.OrderKey;
 import org.carrel.peer.legacy.LegacyMetadata;
 import org.carrel.peer.legacy.LegacyRights;
 
-/// Synchronizes pool sizes and drain states with nodes that run earlier Carrel versions.
+/// COMPAT(c597d6f5): Synchronizes pool sizes and drain states with nodes that run earlier Carrel versions.
 ///
 /// Those nodes use the metadata entry `pool.NAME`, with a value such as `2/10, draining instead of 1/5 since
 /// 2026-05-01T08:00:00Z signed SIGNATURE`. The entry with the latest timestamp wins. This node writes the override's

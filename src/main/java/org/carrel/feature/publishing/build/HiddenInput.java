@@ -9,7 +9,7 @@ enum HiddenInput {
     TAGGED,
     ALL;
 
-    /// The runtime property of a notebook's release. Releases from Carrel 0.10.0 and earlier lack it.
+    /// The runtime property of a notebook's release. COMPAT(0.10.0): Releases from Carrel 0.10.0 and earlier lack it.
     static final String PROPERTY = "hidden-input";
 
     /// @param jupyter the manifest's field of that name

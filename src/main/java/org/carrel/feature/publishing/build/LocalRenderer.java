@@ -33,7 +33,8 @@ record LocalRenderer(
         PublishingRules rules,
         InstantSource time)
         implements Renderer {
-    /// The prefix of the runtime properties that only rendering needs. Releases from earlier Carrel versions lack them.
+    /// The prefix of the runtime properties that only rendering needs. COMPAT(c597d6f5): Releases from earlier Carrel
+    /// versions lack them.
     private static final String PREFIX = "render-";
     private static final String SYSTEM = PREFIX + "system";
     private static final Logger log = LoggerFactory.getLogger(LocalRenderer.class);
@@ -123,7 +124,7 @@ record LocalRenderer(
         workloads.removeResumableExcept(kept);
     }
 
-    /// New versions are checked too, because an older node may have executed the run.
+    /// COMPAT(0.10.0): New versions are checked too, because an older node may have executed the run.
     @Override
     public void removeHiddenCode(AppVersion version, Path output, ReleaseFiles files)
             throws PublishRefusal, IOException, InterruptedException {

@@ -27,8 +27,8 @@ final class PythonPins {
         return Optional.ofNullable(query.get("owner_guid")).filter(_ -> isClient(call) && query.containsKey("name"));
     }
 
-    /// Returns the versions to list. The package ignores `active` and orders versions by ID, so it must not see a
-    /// draft, a version that was rolled back, or a random ID of Carrel 0.10.0 that is out of order.
+    /// Returns the versions to list. COMPAT(0.10.0): The package ignores `active` and orders versions by ID, so it must
+    /// not see a draft, a version that was rolled back, or a random ID of Carrel 0.10.0 that is out of order.
     static List<AppVersion> listedVersions(ConnectCall call, PublishedApp app) {
         if (!isClient(call) || !app.isPin()) return app.history().versions();
         List<AppVersion> listed = new ArrayList<>(List.of(app.history().live().orElseThrow()));

@@ -66,7 +66,8 @@ public final class DocumentDirectory implements Documents {
                 parts.catalog().claim(app).flatMap(it -> parts.access().find(it.guid()));
         if (item.isEmpty()) return new NeedsSession();
         Result result = open(reader, item.get(), name);
-        // A load balancer may send the reader's next request to an old gateway, which can only reach a session.
+        // COMPAT(0.10.0): A load balancer may send the reader's next request to an old gateway, which can only reach a
+        // session.
         return result instanceof Opened
                         && MinimumVersion.V0_11.isMissedByAGateway(parts.views().current())
                 ? new NeedsSession()

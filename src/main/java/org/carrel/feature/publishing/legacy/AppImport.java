@@ -27,7 +27,8 @@ import org.carrel.feature.publishing.model.AppRights;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.peer.legacy.LegacyRights;
 
-/// Merges an app from an older node, which runs an earlier version of Carrel, into the local [AppRecord].
+/// COMPAT(c597d6f5): Merges an app from an older node, which runs an earlier version of Carrel, into the local
+/// [AppRecord].
 ///
 /// Older nodes put a stamp on each part of an app, such as its names or its permissions. This node counts the changes
 /// to each part and sends that count as the stamp. It handles a received part as follows:

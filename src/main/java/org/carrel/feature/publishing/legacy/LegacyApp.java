@@ -22,8 +22,8 @@ import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
 
-/// A published app in the format that earlier Carrel versions store and send. The names of the record components are
-/// part of that format.
+/// COMPAT(c597d6f5): A published app in the format that earlier Carrel versions store and send. The names of the record
+/// components are part of that format.
 public record LegacyApp(
         String guid,
         int id,

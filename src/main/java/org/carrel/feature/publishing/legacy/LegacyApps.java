@@ -24,8 +24,8 @@ import org.carrel.peer.rpc.NodeCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Imports and exchanges published apps in the format of earlier Carrel versions. Those versions store one file per
-/// app. Their nodes fetch changes by long polling, and their gateways also push each change.
+/// COMPAT(c597d6f5): Imports and exchanges published apps in the format of earlier Carrel versions. Those versions
+/// store one file per app. Their nodes fetch changes by long polling, and their gateways also push each change.
 public final class LegacyApps implements LegacyState {
     public static final String CHANGES = "/v1/published/changes";
     public static final String LEARN = "/v1/published/learn";

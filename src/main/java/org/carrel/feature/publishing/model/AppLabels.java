@@ -19,7 +19,7 @@ public record AppLabels(
             Latest.initial(""));
 
     public AppLabels {
-        // Records from before version 0.4.0 have no description.
+        // COMPAT(c597d6f5): Records from before version 0.4.0 have no description.
         description = Objects.requireNonNullElse(description, Latest.initial(""));
     }
 

@@ -124,8 +124,8 @@ public record AppRecord(
         return with(labels.set(names, now, changes.revisionOf(LABELS), by), by);
     }
 
-    /// Sets the description without updating the counts in `changes`. Those counts exist for earlier Carrel
-    /// versions, which do not support descriptions.
+    /// Sets the description without updating the counts in `changes`. COMPAT(c597d6f5): Those counts exist for earlier
+    /// Carrel versions, which do not support descriptions.
     public AppRecord withDescription(String description, Instant now, String by) {
         return with(labels.described(description, now, by), rights, trusted, variables, changes);
     }
@@ -218,8 +218,8 @@ public record AppRecord(
         return new AppRecord(
                 guid,
                 id,
-                // When two nodes import an app from an earlier Carrel version, they may resolve its publisher to
-                // different accounts.
+                // COMPAT(c597d6f5): When two nodes import an app from an earlier Carrel version, they may resolve its
+                // publisher to different accounts.
                 publisher.compareTo(other.publisher) <= 0 ? publisher : other.publisher,
                 created,
                 labels.merged(other.labels),

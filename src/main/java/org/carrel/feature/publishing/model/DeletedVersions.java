@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 /// them, because merging would restore them.
 /// @param versions newest first
 public record DeletedVersions(List<Version> versions) {
-    /// Much more than the number of versions that an app's record keeps. Nodes with 0.10.0 merge with this limit.
+    /// Much more than the number of versions that an app's record keeps. COMPAT(0.10.0): Nodes with 0.10.0 merge with
+    /// this limit.
     private static final int MAX_VERSIONS = 100;
 
     /// The fields of [AppVersion] that order and identify it.

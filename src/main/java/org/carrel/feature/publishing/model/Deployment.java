@@ -12,7 +12,8 @@ import org.carrel.domain.user.UserId;
 /// build is skipped.
 /// @param id the task ID that clients see
 /// @param sequence the time in milliseconds, raised above the numbers of all deployments that the gateway knows.
-///     The successful deployment with the highest number determines the live version. 0.17.0 only counts up
+///     The successful deployment with the highest number determines the live version. 0.17.0 only counts up.
+///     COMPAT(0.17.0)
 /// @param version the version's ID
 /// @param by the requesting user, for display only. The name may now belong to another user
 /// @param activates false if the version is only built for a preview
@@ -74,9 +75,9 @@ public record Deployment(
         return merged(new Deployment(id, sequence, version, by, at, activates, builder, other));
     }
 
-    /// Merges two records of the same deployment and keeps the lower sequence number. If a record passed through an
-    /// earlier Carrel version, its sequence number was replaced by a timestamp. That timestamp is never lower
-    /// than the original number.
+    /// Merges two records of the same deployment and keeps the lower sequence number. COMPAT(c597d6f5): If a record
+    /// passed through an earlier Carrel version, its sequence number was replaced by a timestamp. That timestamp is
+    /// never lower than the original number.
     Deployment merged(Deployment other) {
         int order = Comparator.comparing(Outcome::state)
                 .thenComparing(Outcome::toString)

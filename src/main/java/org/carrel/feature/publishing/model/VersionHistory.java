@@ -82,8 +82,8 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return Math.max(nextSequence(), time.toEpochMilli());
     }
 
-    /// Returns the timestamp for the next deployment. Earlier Carrel versions order deployments by time. The result
-    /// is therefore later than every existing deployment, even if this node's clock is behind.
+    /// Returns the timestamp for the next deployment. COMPAT(c597d6f5): Earlier Carrel versions order deployments by
+    /// time. The result is therefore later than every existing deployment, even if this node's clock is behind.
     public Instant nextTime(Instant now) {
         return deployments.stream()
                 .map(it -> it.at().plusMillis(1))

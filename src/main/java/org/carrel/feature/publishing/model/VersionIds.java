@@ -34,8 +34,8 @@ public final class VersionIds {
         }
     }
 
-    /// After a partition, the highest ID need not belong to the highest number. An ID that is far ahead dates
-    /// from before the IDs started again, or is a random ID of Carrel 0.10.0.
+    /// After a partition, the highest ID need not belong to the highest number. COMPAT(0.10.0): An ID that is far ahead
+    /// dates from before the IDs started again, or is a random ID of Carrel 0.10.0.
     private static Optional<AppVersion> highest(VersionHistory history) {
         return history.versions().stream()
                 .filter(it -> (it.id() - history.versions().getFirst().id()) / 100 < MIN_PREFIX)

@@ -31,7 +31,7 @@ record RunJournal(Path directory) {
     /// A run that has not ended.
     /// @param variables after the launch, the values that the process got. They must be removed from its log even
     ///     if the app's variables change later
-    /// @param environment see `RunExecutor.Job`; empty in the records of version 0.10.0
+    /// @param environment see `RunExecutor.Job`; empty in the records of version 0.10.0. COMPAT(0.10.0)
     record Pending(
             String guid,
             UserId publisher,

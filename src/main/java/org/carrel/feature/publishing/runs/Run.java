@@ -30,9 +30,9 @@ public record Run(
         Optional<String> stopReason,
         Optional<Message> stopMessage,
         Optional<RunParameters> parameters) {
-    /// Version 0.10.0 drops the parameters from the record, but keeps a reason to stop. A run with parameters
-    /// therefore has this reason, which applies only where the parameters are missing (ADR 116). The capital letter
-    /// makes every other reason win a merge.
+    /// COMPAT(0.10.0): Version 0.10.0 drops the parameters from the record, but keeps a reason to stop. A run with
+    /// parameters therefore has this reason, which applies only where the parameters are missing (ADR 116). The capital
+    /// letter makes every other reason win a merge.
     private static final String PARAMETERS_LOST =
             "Carrel 0.10.0 cannot pass on the parameters of this run; upgrade all gateways";
 

@@ -24,7 +24,8 @@ public interface RunExecutor {
     void cancel(String job) throws IOException, InterruptedException;
 
     /// @param version the ID of one of the app's built versions
-    /// @param environment the variables with the run's parameters and links. Version 0.10.0 ignores them
+    /// @param environment the variables with the run's parameters and links. COMPAT(0.10.0): Version 0.10.0 ignores
+    ///     them
     @RequiredFields
     record Job(
             String id,

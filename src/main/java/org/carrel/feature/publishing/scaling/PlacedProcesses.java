@@ -70,7 +70,7 @@ final class PlacedProcesses implements ApiProcessControl, AutoCloseable {
                 ? Optional.empty()
                 : preferredNode(knownNodes.get(), PlacementRequest.of(key, api.app()), siblings);
         StartResult result = request(key, preferred);
-        // The preferred node may lack the API's R or Python, or run an earlier version of Carrel.
+        // COMPAT(c597d6f5): The preferred node may lack the API's R or Python, or run an earlier version of Carrel.
         if (preferred.isPresent() && !(result instanceof StartResult.Granted || result instanceof StartResult.Existing))
             result = request(key, Optional.empty());
         // Placement also reports delays as `Full`. No process must be retired to make room for those.

@@ -47,7 +47,7 @@ public record RemoteScalingPeer(RemoteNode node) implements ScalingPeer {
         try {
             return node.call(EXCHANGE, instructions, TIMEOUT);
         } catch (ErrorResponse error) {
-            // A gateway of an earlier version forwards no calls to APIs.
+            // COMPAT(c597d6f5): A gateway of an earlier version forwards no calls to APIs.
             if (error.isUnknownCall()) return LoadReport.EMPTY;
             throw error;
         }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// What gateways ask each other in order to scale APIs.
 public interface ScalingPeer {
     /// Why an API has fewer processes than it should have.
+    /// COMPAT(0.10.0): Older nodes omit `problemMessage`.
     /// @param message for the API's owners only
     /// @param refusesCalls whether it is pointless for callers to wait
     @RequiredFields

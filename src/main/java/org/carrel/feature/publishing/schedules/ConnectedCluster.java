@@ -23,6 +23,7 @@ record ConnectedCluster(Gateways membership, Nodes nodes, BuildNodes buildNodes,
 
     @Override
     public boolean hasOlderGateway() {
+        // COMPAT(0.10.0): An older gateway would drop the parameters of a run.
         return MinimumVersion.V0_11.isMissedByAGateway(membership.views().current());
     }
 

@@ -47,7 +47,7 @@ public record RemoteRunExecutor(RemoteNode node) implements RunExecutor {
 
     record StartResponse(Optional<String> refusal) {}
 
-    /// @param supportsParameters is missing, and therefore false, in the response of version 0.10.0
+    /// @param supportsParameters is missing, and therefore false, in the response of version 0.10.0. COMPAT(0.10.0)
     record StatusResponse(Optional<Status> status, boolean supportsParameters) {}
 
     public static void addTo(NodeProtocol protocol) {

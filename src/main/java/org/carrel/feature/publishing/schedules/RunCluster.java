@@ -13,7 +13,7 @@ interface RunCluster {
 
     URI portal();
 
-    /// Returns whether a gateway runs version 0.10.0 or earlier.
+    /// COMPAT(0.10.0): Returns whether a gateway runs version 0.10.0 or earlier.
     boolean hasOlderGateway();
 
     /// Returns the responding gateways, including this node if it is a gateway.

@@ -44,7 +44,7 @@ record ScheduleRecord(Latest<Setting> setting) implements Dependent {
         return setting.value().parameters().orElse(RunParameters.NONE);
     }
 
-    /// Returns the same change as version 0.10.0 must see it, which is without a schedule.
+    /// COMPAT(0.10.0): Returns the same change as version 0.10.0 must see it, which is without a schedule.
     ScheduleRecord hidden() {
         Setting none = new Setting(Optional.empty(), setting.value().since(), Optional.empty());
         return new ScheduleRecord(new Latest<>(setting.revision(), setting.writer(), none, setting.replaced()));

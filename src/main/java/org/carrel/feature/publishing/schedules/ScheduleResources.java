@@ -51,7 +51,8 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
                         .answers(202, RunInfo.class, "the new run")
                         .fails(507, "the disk is full")
                         .handledBy(mapRefusals(this::start)),
-                // This is a separate route because version 0.10.0 ignores the body of a request to the previous one.
+                // COMPAT(0.10.0): This is a separate route because version 0.10.0 ignores the body of a request to the
+                // previous one.
                 mutatingRoute(Route.post(
                                 APP_PATH + "/custom-runs", "startCustomRun", "Run the live version with parameters"))
                         .requestBody(CustomRunRequest.class)

@@ -11,8 +11,9 @@ import org.carrel.feature.publishing.service.PerAppRecords;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 
-/// The schedules of all apps, by GUID. A gateway with version 0.10.0 would run a schedule without its parameters. A
-/// schedule with parameters is therefore stored in a record type that this version does not know (ADR 116).
+/// The schedules of all apps, by GUID. COMPAT(0.10.0): A gateway with version 0.10.0 would run a schedule without its
+/// parameters. A schedule with parameters is therefore stored in a record type that this version does not know (ADR
+/// 116).
 record ScheduleStore(PerAppRecords<ScheduleRecord> plain, PerAppRecords<ScheduleRecord> parameterized) {
     static ScheduleStore open(ReplicatedStore store, PublishedAppStore apps) throws IOException {
         return new ScheduleStore(

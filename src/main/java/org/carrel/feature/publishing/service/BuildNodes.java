@@ -64,7 +64,8 @@ public record BuildNodes(PublishPeers others, boolean buildsLocally) {
                         : refusals.stream().limit(MAX_LISTED_NODES).collect(Collectors.joining("; ")));
     }
 
-    /// Returns the versions of a tool on the builders. Unreachable nodes and older Carrel versions are left out.
+    /// Returns the versions of a tool on the builders. COMPAT(0.10.0): Unreachable nodes and older Carrel versions are
+    /// left out.
     List<String> toolVersions(String tool) throws InterruptedException {
         others.awaitJoiningNodes();
         List<Callable<List<String>>> queries = builders().stream()

@@ -132,7 +132,7 @@ public final class PinRetention {
         deleteCopies(pin, deleted, all);
     }
 
-    /// @param all may include deletions through gateways with 0.10.0, which do not know the copies
+    /// @param all may include deletions through gateways with 0.10.0, which do not know the copies. COMPAT(0.10.0)
     private void deleteCopies(PublishedApp pin, AppVersion deleted, DeletedVersions all) throws PublishRefusal {
         if (newest.get(pin.guid()).isPresent())
             newest.enforce(

@@ -442,7 +442,8 @@ public record PublishedApps(
         return toolchain.inspect(manifest);
     }
 
-    /// Old gateways show a pin in a session, where the scripts that an item wrote would run on the portal's origin.
+    /// COMPAT(0.10.0): Old gateways show a pin in a session, where the scripts that an item wrote would run on the
+    /// portal's origin.
     private void requireSandboxedPins(Actor actor) throws PublishRefusal {
         if (!actor.isItem() || !policy.pathMode()) return;
         try {

@@ -202,8 +202,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
                 .with(wanted.storage() && !hasStorage ? Map.of(Hosting.DATA_DIRECTORY, ".") : Map.of());
     }
 
-    /// A document has sessions only during an upgrade from 0.10.0 (docs/adr/0110). They follow a link, so that they
-    /// show a new output without a restart.
+    /// COMPAT(0.10.0): A document has sessions only during an upgrade from 0.10.0 (docs/adr/0110). They follow a link,
+    /// so that they show a new output without a restart.
     private Map<String, String> environment(PublishedApp app, Release release, Toolchain.Command command) {
         Map<String, String> environment = new HashMap<>(command.environment());
         Stream.concat(app.history().live().stream(), app.history().built())
@@ -241,8 +241,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         return claim(app.app()).filter(it -> it.guid().equals(app.guid())).isPresent();
     }
 
-    /// Returns the app that a session runs, even if the app was deleted or has moved. If an earlier Carrel version
-    /// started the session, the session has no app GUID, and the app is found by its address.
+    /// Returns the app that a session runs, even if the app was deleted or has moved. COMPAT(c597d6f5): If an earlier
+    /// Carrel version started the session, the session has no app GUID, and the app is found by its address.
     Optional<PublishedApp> appOf(Session session) {
         if (session.publishedApp().isPresent())
             return parts.store().findIncludingDeleted(session.publishedApp().get());

@@ -20,7 +20,7 @@ import org.carrel.peer.rpc.NodeServer;
 
 /// The calls between nodes that build and distribute published apps.
 public final class PublishingCalls {
-    /// The call with which earlier Carrel versions start a build. `START_BUILD` replaces it.
+    /// COMPAT(c597d6f5): The call with which earlier Carrel versions start a build. `START_BUILD` replaces it.
     public static final NodeCall<LegacyApp.Build, BuildResponse> BUILD = new NodeCall<>(
             "/v1/published/build",
             GATEWAYS,

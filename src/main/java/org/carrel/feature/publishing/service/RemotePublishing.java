@@ -28,6 +28,7 @@ public record RemotePublishing(RemoteNode node) implements PublishService {
             return node.call(PublishingCalls.START_BUILD, new PublishingCalls.Build(app, deployment), TIMEOUT)
                     .why();
         } catch (ErrorResponse error) {
+            // COMPAT(c597d6f5): An older node has only the call `BUILD`.
             if (!error.isUnknownCall()) throw error;
             return node.call(PublishingCalls.BUILD, LegacyApp.Build.of(app, deployment), TIMEOUT)
                     .why();

@@ -43,7 +43,8 @@ public interface Renderer {
     /// @throws PublishRefusal if the output has none
     String startPage(Path output) throws PublishRefusal, IOException;
 
-    /// Corrects a notebook page in which Carrel 0.10.0 or earlier rendered the code that its publisher hid (ADR 113).
+    /// COMPAT(0.10.0): Corrects a notebook page in which Carrel 0.10.0 or earlier rendered the code that its publisher
+    /// hid (ADR 113).
     void removeHiddenCode(AppVersion version, Path output, ReleaseFiles files)
             throws PublishRefusal, IOException, InterruptedException;
 }

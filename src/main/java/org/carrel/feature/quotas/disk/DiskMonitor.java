@@ -162,7 +162,7 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
                     .stop(session, reason(result.user(), result.attempt().limitBytes()));
     }
 
-    /// `End.Idle` stands for any stop by a policy, and earlier Carrel versions can read it.
+    /// COMPAT(c597d6f5): `End.Idle` stands for any stop by a policy, and earlier Carrel versions can read it.
     private static End reason(Owner home, long limitBytes) {
         if (home.is(Owner.Role.STORAGE))
             return End.Idle.because(Message.of(

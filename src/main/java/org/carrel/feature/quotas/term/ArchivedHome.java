@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param lineage the directory's `Lineage` when it was archived, if it had one
 /// @param started when the user was disabled for the archive
 record ArchivedHome(@Nullable String node, @Nullable String lineage, Instant started) {
-    /// The key is the account ID. This is a separate type, because Carrel 0.10.0 deletes every copy of the accounts in
-    /// `FileEraser.TYPE`.
+    /// The key is the account ID. COMPAT(0.10.0): This is a separate type, because Carrel 0.10.0 deletes every copy of
+    /// the accounts in `FileEraser.TYPE`.
     static final RecordType<ArchivedHome> TYPE = RecordType.of(
                     "archived-accounts", ArchivedHome.class, ArchivedHome::later, UserRegistry.MAX_USERS)
             .readBy(NodeGroup.ALL_NODES)

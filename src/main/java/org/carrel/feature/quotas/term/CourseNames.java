@@ -18,7 +18,7 @@ record CourseNames(List<CourseGroupInfo> courses) {
         try {
             return new CourseNames(client.list(CourseGroupInfo.PATH, CourseGroupInfo.class));
         } catch (ApiException refused) {
-            // Carrel 0.10.0 and builds without courses lack the route.
+            // COMPAT(0.10.0): Carrel 0.10.0 and builds without courses lack the route.
             if (refused.status() != 404) throw refused;
             return new CourseNames(List.of());
         }

@@ -55,7 +55,7 @@ public final class FileEraser implements AlertSource, StorageEraser, AutoCloseab
                     "discarded-accounts", Boolean.class, Boolean::logicalOr, UserRegistry.MAX_USERS)
             .readBy(NodeGroup.ALL_NODES);
 
-    /// The same request for versions up to 0.10.0. These versions also write it after an archive.
+    /// COMPAT(0.10.0): The same request for versions up to 0.10.0. These versions also write it after an archive.
     static final RecordType<Boolean> TYPE = RecordType.of(
                     "erased-accounts", Boolean.class, Boolean::logicalOr, UserRegistry.MAX_USERS)
             .readBy(NodeGroup.ALL_NODES);
@@ -189,7 +189,8 @@ public final class FileEraser implements AlertSource, StorageEraser, AutoCloseab
         return archived.get(key).map(home -> home.includes(copy.label(), node)).orElseGet(() -> isOfLastHome(copy));
     }
 
-    /// An earlier version's request does not name an archive. If there is one, it was made from the user's last home.
+    /// COMPAT(0.10.0): An earlier version's request does not name an archive. If there is one, it was made from the
+    /// user's last home.
     private boolean isOfLastHome(StoredCopy copy) {
         HomeLabel label = copy.label();
         if (label.lineage().isEmpty()) return true;

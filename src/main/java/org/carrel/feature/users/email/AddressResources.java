@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Provides the REST endpoints for a user's own email address. The endpoints at `/report-address` are from 0.10.0 and
-/// need no password, so they change only where notifications go, and never where reset links go.
+/// Provides the REST endpoints for a user's own email address. COMPAT(0.10.0): The endpoints at `/report-address` are
+/// from 0.10.0 and need no password, so they change only where notifications go, and never where reset links go.
 public record AddressResources(AccountAddresses addresses, AccountMail mail, Audit audit) {
     private static final String EMAIL = ApiProtocol.ROOT + "/me/email";
     private static final String REPORT_ADDRESS = ApiProtocol.ROOT + "/report-address";
@@ -48,8 +48,8 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
 
     record AddressConfirmation(@Nullable String code) {}
 
-    /// These three records only keep the schema names of 0.10.0, which generated clients use as class names.
-    /// Each has the same fields as its counterpart above.
+    /// COMPAT(0.10.0): These three records only keep the schema names of 0.10.0, which generated clients use as class
+    /// names. Each has the same fields as its counterpart above.
     record ReportAddress(
             @Nullable String address,
             boolean confirmed,
@@ -139,7 +139,7 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
 
     private Answer requestWithoutPassword(ApiCall call) throws IOException {
         MailAddress address = requestedAddress(call);
-        // Gateways with 0.10.0 accept the code only on this page.
+        // COMPAT(0.10.0): Gateways with 0.10.0 accept the code only on this page.
         sendLink(call, address, "/reports", purposeWithoutPassword(call));
         note(call, Audit.EventType.SUBSCRIPTION, "address-requested");
         return Answer.empty(204);

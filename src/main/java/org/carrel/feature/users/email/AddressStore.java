@@ -15,8 +15,9 @@ import org.carrel.domain.replication.Dependent;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
 
-/// Stores the email address that each user has chosen, and what the user has approved with the password. The approval
-/// has its own record type, because 0.10.0 changes the address without asking for the password (ADR 123).
+/// Stores the email address that each user has chosen, and what the user has approved with the password.
+/// COMPAT(0.10.0): The approval has its own record type, because 0.10.0 changes the address without asking for the
+/// password (ADR 123).
 public final class AddressStore {
     /// Both types are keyed by account ID. This one has its name from 0.10.0, which used it only for reports.
     static final RecordType<Chosen> CHOSEN =

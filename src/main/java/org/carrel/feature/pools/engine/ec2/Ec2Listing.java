@@ -80,7 +80,8 @@ final class Ec2Listing {
         Notes notes = new Notes(
                 tags.containsKey(READY_TAG) || hasLostTags,
                 Optional.ofNullable(tags.get(USER_TAG)).flatMap(UserId::fromExternalName));
-        // A machine without the tag was launched by an earlier Carrel version and is not treated as outdated.
+        // COMPAT(c597d6f5): A machine without the tag was launched by an earlier Carrel version and is not treated as
+        // outdated.
         boolean isOutdated = !tags.getOrDefault(SETTINGS_TAG, fingerprint).equals(fingerprint);
         RentedMachine rentedMachine = new RentedMachine(
                 token, status, instance.launchTime(), until(token, instance, status), notes, isOutdated);
