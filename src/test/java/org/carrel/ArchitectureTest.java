@@ -254,7 +254,7 @@ class ArchitectureTest {
             QapWebSocketCodec.handlerAdded: pings one connection on Netty's thread, and closes it after an exception
             TicklessScheduler.<init> TicklessScheduler.schedule: implement Pekko's scheduler
             PamMain.<init>: has only single deadlines, in a root process without a logging library
-            Placement.run SessionStartup.probe StartRecorder.follow: end with the start of one session
+            Placement.run ReadinessWait.probe StartRecorder.follow: end with the start of one session
             SessionShutdown.forget EngineCleaner.remove TransferQueue.run: end with one removal or transfer
             SupervisedNode.stopWithSessions: ends with the stop of one demo node, or at a deadline
             InvitationBatchMailer.sendUntil: ends with one request's emails, or at a deadline

@@ -201,23 +201,17 @@ public final class AppReader {
         Optional<App> app = kind.map(known -> new App(
                 id,
                 known,
-                title,
-                description,
-                path.filter(_ -> container.flatMap(Container::path).isEmpty()),
-                command,
-                environment,
+                new App.Display(title, description, category),
+                new App.Program(
+                        path.filter(_ -> container.flatMap(Container::path).isEmpty()), command, environment, source),
                 demand,
                 audience,
-                service.isPresent() ? IdlePolicy.NEVER : idle,
-                startTimeout,
-                resumeWindow,
+                new App.Timeouts(service.isPresent() ? IdlePolicy.NEVER : idle, startTimeout, resumeWindow),
                 where,
                 service,
                 attachment,
                 container.map(placed::withContainer).orElse(placed),
                 quota,
-                source,
-                category,
                 choices));
         app.ifPresent(engine::validate);
         return app;

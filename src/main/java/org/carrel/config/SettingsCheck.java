@@ -166,7 +166,8 @@ public final class SettingsCheck {
             trialSummary.addAll(sessionResults);
             for (App app : ownApps)
                 checks.startProblem(app)
-                        .filter(reason -> app.source().isEmpty()) // The app's source has not been fetched yet.
+                        .filter(reason ->
+                                app.program().source().isEmpty()) // The app's source has not been fetched yet.
                         .ifPresent(reason ->
                                 more.warning(where, "apps." + app.id() + " cannot be started on this node: " + reason));
             checks.appWarnings(ownApps).forEach(warning -> more.warning(where, warning));

@@ -25,16 +25,23 @@ public final class PrivateEnvironment {
     /// @param sessionDirectory the session's directory, as the workload sees it
     public static LaunchSpec add(LaunchSpec spec, Map<String, SecretValue> secrets, Path sessionDirectory) {
         Map<String, String> variables = reveal(secrets);
-        variables.keySet().removeAll(spec.environment().keySet());
-        return runAfter(ShellScript.exports(variables), spec, sessionDirectory, spec.environment(), spec.directory());
+        variables.keySet().removeAll(spec.program().environment().keySet());
+        return runAfter(
+                ShellScript.exports(variables),
+                spec,
+                sessionDirectory,
+                spec.program().environment(),
+                spec.program().directory());
     }
 
     /// Works like [#add], but also hides the workload's own variables and its working directory.
     public static LaunchSpec wrap(LaunchSpec spec, Map<String, SecretValue> secrets, Path sessionDirectory) {
         Map<String, String> variables = reveal(secrets);
-        variables.putAll(spec.environment());
+        variables.putAll(spec.program().environment());
         variables.putAll(ContentKey.proxyExemption(variables));
-        String enter = spec.directory().isEmpty() ? "" : "cd " + quote(spec.directory()) + " || exit 98\n";
+        String enter = spec.program().directory().isEmpty()
+                ? ""
+                : "cd " + quote(spec.program().directory()) + " || exit 98\n";
         return runAfter(enter + ShellScript.exports(variables), spec, sessionDirectory, Map.of(), "");
     }
 
@@ -50,7 +57,7 @@ public final class PrivateEnvironment {
             Path sessionDirectory,
             Map<String, String> environment,
             String directory) {
-        Map<String, String> files = new HashMap<>(spec.files());
+        Map<String, String> files = new HashMap<>(spec.program().files());
         List<String> parts = new ArrayList<>();
         for (int at = 0; at < settings.length(); ) {
             int end = Math.min(at + MAX_FILE_LENGTH, settings.length());
@@ -63,25 +70,7 @@ public final class PrivateEnvironment {
         // The app's own PATH may lack `cat`.
         files.put(
                 SCRIPT, "eval \"$(PATH=$PATH:/bin cat /dev/null " + quote(parts) + ")\"\nunset OLDPWD\nexec \"$@\"\n");
-        List<String> argv = new ArrayList<>(
-                List.of("/bin/sh", sessionDirectory.resolve(SCRIPT).toString()));
-        argv.addAll(spec.argv());
-        return new LaunchSpec(
-                spec.id(),
-                spec.user(),
-                argv,
-                environment,
-                directory,
-                spec.endpoint(),
-                files,
-                spec.limits(),
-                spec.account(),
-                spec.port(),
-                spec.container(),
-                spec.keepsFiles(),
-                spec.labels(),
-                spec.gpus(),
-                spec.engine(),
-                spec.folders());
+        return spec.with(new LaunchSpec.Program(spec.program().argv(), environment, directory, files)
+                .wrappedIn("/bin/sh", sessionDirectory.resolve(SCRIPT).toString()));
     }
 }

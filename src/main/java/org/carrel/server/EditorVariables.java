@@ -21,7 +21,8 @@ record EditorVariables(Settings.Sessions settings, KindRegistry kinds) {
         return (session, app, path) -> {
             SessionExtras.Pieces pieces = others.of(session, app, path);
             // Nobody can open the ports of a job.
-            Map<String, String> all = new HashMap<>(variablesFor(app, session.isJob() ? "" : path));
+            Map<String, String> all =
+                    new HashMap<>(variablesFor(app, session.purpose().servesApp() ? path : ""));
             all.putAll(pieces.environment());
             return new SessionExtras.Pieces(all, pieces.labels(), pieces.accessToken());
         };

@@ -3,7 +3,6 @@ package org.carrel.server;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import org.carrel.base.Closer;
 import org.carrel.cluster.AllowedOptions;
@@ -14,15 +13,14 @@ import org.carrel.server.metrics.Metrics;
 import org.carrel.server.metrics.SessionMetricsRecorder;
 import org.carrel.session.Authors;
 import org.carrel.session.Homes;
-import org.carrel.session.LaunchObserver;
-import org.carrel.session.PersonalSecrets;
-import org.carrel.session.PublishedSecrets;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.agent.Agent;
+import org.carrel.session.agent.LaunchExtensions;
+import org.carrel.session.agent.LaunchStep;
 import org.carrel.session.agent.NamedUsers;
 import org.carrel.session.agent.PageErrorMonitor;
-import org.carrel.session.agent.SessionFolders;
 import org.carrel.session.agent.SessionLogArchive;
+import org.carrel.session.agent.UserNamesStep;
 import org.carrel.session.history.SessionAuditor;
 import org.carrel.session.history.SessionHistory;
 import org.carrel.session.placement.GrantStore;
@@ -52,8 +50,7 @@ public final class SessionServices {
         // The lookup needs the cluster, which opens after the agent.
         Authors authors =
                 user -> node.extensions.find(Authors.class).orElse(Authors.NONE).of(user);
-        SessionFolders folders = node.extensions.find(SessionFolders.class).orElse(SessionFolders.NONE);
-        List<NamedUsers> namedUsers = node.extensions.all(NamedUsers.class);
+        node.extensions.provide(LaunchStep.class, new UserNamesStep(node.extensions.all(NamedUsers.class)));
         openedAt = time.instant();
         agent = closer.add(Agent.open(
                 settingsMapping.agent(node.apps.processLauncher),
@@ -61,15 +58,8 @@ public final class SessionServices {
                 node.apps.launchers,
                 node.apps.kinds.kinds(),
                 time,
-                node.users
-                        .tokenProviders
-                        .addTo(extras)
-                        .with(
-                                authors,
-                                node.extensions.find(LaunchObserver.class).orElse(LaunchObserver.NONE),
-                                node.extensions.find(PublishedSecrets.class).orElse(PublishedSecrets.OF_OWNERS),
-                                node.extensions.find(PersonalSecrets.class).orElse(PersonalSecrets.NONE)),
-                (spec, session) -> NamedUsers.addTo(folders.addTo(spec, session), namedUsers),
+                new LaunchExtensions(
+                        node.users.tokenProviders.addTo(extras), authors, node.extensions.all(LaunchStep.class)),
                 node.users.statuses));
         node.apps.sources.enableCleanup(agent::appDirectoriesInUse);
         pageErrors = new PageErrorStore(node.store);

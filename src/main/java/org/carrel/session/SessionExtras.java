@@ -12,39 +12,6 @@ public interface SessionExtras {
     /// @param path the session's URL path without a trailing slash, or an empty string for `/`
     Pieces of(Session session, App app, String path);
 
-    default Authors authors() {
-        return Authors.NONE;
-    }
-
-    default LaunchObserver observer() {
-        return LaunchObserver.NONE;
-    }
-
-    default PublishedSecrets secrets() {
-        return PublishedSecrets.OF_OWNERS;
-    }
-
-    default PersonalSecrets personalSecrets() {
-        return PersonalSecrets.NONE;
-    }
-
-    default SessionExtras with(
-            Authors authors, LaunchObserver observer, PublishedSecrets secrets, PersonalSecrets personalSecrets) {
-        record Combined(
-                SessionExtras others,
-                Authors authors,
-                LaunchObserver observer,
-                PublishedSecrets secrets,
-                PersonalSecrets personalSecrets)
-                implements SessionExtras {
-            @Override
-            public Pieces of(Session session, App app, String path) {
-                return others.of(session, app, path);
-            }
-        }
-        return new Combined(this, authors, observer, secrets, personalSecrets);
-    }
-
     /// @param environment additional variables; the app's own variables take precedence
     /// @param labels at most 16 labels, for engines that support them
     /// @param accessToken whether the session can receive its user's access token; see `Node.accessToken`

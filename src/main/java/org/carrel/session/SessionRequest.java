@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionKey;
 
 /// A user's request for a session.
@@ -20,7 +21,19 @@ public record SessionRequest(
         Optional<NodeName> on,
         Selection selection,
         boolean elsewhere,
-        boolean waits) {
+        boolean waits,
+        Purpose purpose) {
+    /// Creates a request with the purpose that its key implies.
+    public SessionRequest(
+            SessionKey key,
+            RequestId ticket,
+            Optional<NodeName> on,
+            Selection selection,
+            boolean elsewhere,
+            boolean waits) {
+        this(key, ticket, on, selection, elsewhere, waits, Purpose.of(key));
+    }
+
     /// Creates a request with the app's default options.
     public SessionRequest(SessionKey key, RequestId ticket, Optional<NodeName> on, boolean elsewhere, boolean waits) {
         this(key, ticket, on, Selection.NONE, elsewhere, waits);

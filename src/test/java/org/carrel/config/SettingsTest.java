@@ -500,30 +500,31 @@ class SettingsTest {
                                                 new App(
                                                         new AppId("faithful"),
                                                         new KindId("shiny"),
-                                                        "Old Faithful",
-                                                        "A geyser",
-                                                        Optional.of(directory.toString()),
-                                                        List.of(),
-                                                        Map.of("LANG", "C.UTF-8", "N", "5"),
+                                                        new App.Display(
+                                                                "Old Faithful", "A geyser", Optional.of("Statistics")),
+                                                        new App.Program(
+                                                                Optional.of(directory.toString()),
+                                                                List.of(),
+                                                                Map.of("LANG", "C.UTF-8", "N", "5"),
+                                                                Optional.empty()),
                                                         new Resources(200, 300L << 20),
                                                         new Audience(Set.of(new UserId("ada")), Set.of("stats", "no"))
                                                                 .managedBy(Set.of("ben", "lecturers")),
-                                                        new IdlePolicy(
-                                                                Optional.of(Duration.ofHours(1)),
-                                                                Duration.ofMinutes(10),
-                                                                Optional.of(Duration.ofDays(2)),
-                                                                false,
-                                                                Optional.of(Duration.ofHours(3)),
-                                                                Optional.of(Duration.ofMinutes(3))),
-                                                        Duration.ofSeconds(90),
-                                                        Optional.of(Duration.ofSeconds(90)),
+                                                        new App.Timeouts(
+                                                                new IdlePolicy(
+                                                                        Optional.of(Duration.ofHours(1)),
+                                                                        Duration.ofMinutes(10),
+                                                                        Optional.of(Duration.ofDays(2)),
+                                                                        false,
+                                                                        Optional.of(Duration.ofHours(3)),
+                                                                        Optional.of(Duration.ofMinutes(3))),
+                                                                Duration.ofSeconds(90),
+                                                                Optional.of(Duration.ofSeconds(90))),
                                                         new App.Where(Map.of("gpu", "a100"), Optional.of(true)),
                                                         Optional.empty(),
                                                         Optional.empty(),
                                                         Launching.ORDINARY,
                                                         Quota.NONE,
-                                                        Optional.empty(),
-                                                        Optional.of("Statistics"),
                                                         Choices.NONE),
                                                 new App(
                                                                 new AppId("tool"),
@@ -836,7 +837,7 @@ class SettingsTest {
                   nginx_webserver: {kind: web, command: [nginx, "{socket}"], service: true, install: [sh, -c, "a b"], anonymous: true}
                 """).settings().catalog().apps().getFirst();
         assertThat(app.service()).contains(new Service(List.of("sh", "-c", "a b"), true));
-        assertThat(app.idle()).isEqualTo(IdlePolicy.NEVER);
+        assertThat(app.timeouts().idle()).isEqualTo(IdlePolicy.NEVER);
         assertThat(app.title()).isEqualTo("Nginx webserver");
     }
 

@@ -107,18 +107,16 @@ class BootedMemoryTest {
         return new LaunchSpec(
                 spec.id(),
                 spec.user(),
-                spec.argv(),
-                Map.of(),
-                "",
+                new LaunchSpec.Program(spec.program().argv(), Map.of(), "", Map.of()),
                 spec.endpoint(),
-                Map.of(),
                 spec.limits(),
-                spec.account(),
-                spec.port(),
-                Optional.of(container),
-                false,
-                Map.of(),
-                List.of(),
-                Optional.empty());
+                new LaunchSpec.Options(
+                        spec.options().account(),
+                        spec.options().port(),
+                        Optional.of(container),
+                        Map.of(),
+                        List.of(),
+                        Optional.empty()),
+                new LaunchSpec.Storage(false, List.of()));
     }
 }

@@ -201,7 +201,7 @@ public abstract class LauncherContract<L extends LocalLauncher> {
     @Test
     void reports_a_missing_working_directory() {
         LaunchSpec spec = shell("exit 0");
-        LaunchSpec lost = spec(spec.id(), ADA, spec.argv(), "/nowhere/at/all", spec.endpoint());
+        LaunchSpec lost = spec(spec.id(), ADA, spec.program().argv(), "/nowhere/at/all", spec.endpoint());
         assertThatThrownBy(() -> launch(lost))
                 .isInstanceOf(LaunchException.class)
                 .hasMessageContaining("/nowhere/at/all");
@@ -221,7 +221,7 @@ public abstract class LauncherContract<L extends LocalLauncher> {
     @Test
     void rejects_a_socket_outside_the_sessions_socket_directory() {
         LaunchSpec spec = shell("exit 0");
-        LaunchSpec strange = spec(spec.id(), ADA, spec.argv(), "", new Endpoint.Unix("/run/docker.sock"));
+        LaunchSpec strange = spec(spec.id(), ADA, spec.program().argv(), "", new Endpoint.Unix("/run/docker.sock"));
         assertThatThrownBy(() -> launch(strange)).isInstanceOf(LaunchException.class);
     }
 

@@ -138,7 +138,7 @@ public final class MemoryControlChecks {
         LaunchSpec shell = test.shell(script);
         ResourceLimits limits = new ResourceLimits(0, 0, 80 * MIB).underCap(CAP, guaranteedBytes);
         LaunchSpec spec = test.completed(new LaunchSpec(
-                shell.id(), shell.user(), shell.argv(), Map.of(), "", shell.endpoint(), Map.of(), limits));
+                shell.id(), shell.user(), shell.program().argv(), Map.of(), "", shell.endpoint(), Map.of(), limits));
         return new Workload(spec, test.launch(spec));
     }
 }

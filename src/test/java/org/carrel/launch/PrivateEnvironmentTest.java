@@ -35,14 +35,19 @@ class PrivateEnvironmentTest {
                         new ResourceLimits(0, 0, 0)),
                 Map.of("DB", new SecretValue(secret), "R_LIBS", new SecretValue("theirs")),
                 box);
-        for (var file : spec.files().entrySet()) {
+        for (var file : spec.program().files().entrySet()) {
             assertThat(file.getValue().length()).isLessThan(64 * 1024);
             Files.writeString(box.resolve(file.getKey()), file.getValue());
         }
 
-        byte[] output = new ProcessBuilder(spec.argv()).start().getInputStream().readAllBytes();
+        byte[] output = new ProcessBuilder(spec.program().argv())
+                .start()
+                .getInputStream()
+                .readAllBytes();
 
         assertThat(new String(output, StandardCharsets.UTF_8)).isEqualTo(secret + "|ours|" + directory + "|");
-        assertThat(spec.argv() + " " + spec.environment() + spec.directory()).doesNotContain("it's", "ours", "ben's");
+        assertThat(spec.program().argv() + " " + spec.program().environment()
+                        + spec.program().directory())
+                .doesNotContain("it's", "ours", "ben's");
     }
 }

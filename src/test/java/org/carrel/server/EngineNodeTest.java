@@ -152,7 +152,7 @@ class EngineNodeTest {
         Submission job = engine.jobs.get(id);
         assertThat(job.request().options()).containsEntry("queue", "long");
         assertThat(job.request().app().demand().gpus()).isEqualTo(4);
-        assertThat(job.spec().gpus()).isEmpty();
+        assertThat(job.spec().options().gpus()).isEmpty();
         assertThat(engineGateway
                         .get(ApiProtocol.NODES + "/batch", NodeInfo.class)
                         .committedMemoryBytes())

@@ -29,9 +29,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.app.MachineApp;
-import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindId;
@@ -46,8 +44,10 @@ import org.carrel.domain.quota.Limit;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.LogReaders;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -522,7 +522,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
 
     /// Marks the session as one that a course has started for its owner.
     public synchronized void markUnopened(SessionId id) {
-        select(id, Selection.NONE.withUnopenedUntil(Optional.of(now.plusSeconds(3600))));
+        setPurpose(id, new Purpose.Early(now.plusSeconds(3600)));
     }
 
     public synchronized SessionId startJob(String user) {
@@ -530,24 +530,12 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         SessionId id = ((StartResult.Granted) startSession(key, new RequestId("job-" + user)))
                 .session()
                 .id();
-        select(id, Selection.NONE.withJob(Optional.of(new Job(List.of("id"), "", Job.DEFAULT_TIME_LIMIT))));
+        setPurpose(id, new Job(List.of("id"), "", Job.DEFAULT_TIME_LIMIT));
         return id;
     }
 
-    private void select(SessionId id, Selection selection) {
-        change(
-                id,
-                it -> new Session(
-                        id,
-                        it.key(),
-                        it.kind(),
-                        it.demand(),
-                        it.node(),
-                        it.since(),
-                        it.state(),
-                        it.sharing(),
-                        selection,
-                        it.gpus()));
+    private void setPurpose(SessionId id, Purpose purpose) {
+        change(id, it -> it.withSpec(it.spec().withPurpose(purpose)));
     }
 
     /// Removes another node from the view, as if that node had left the cluster.

@@ -66,7 +66,7 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
     /// idle, but a job is never idle.
     public Optional<End> reasonToStop(Session session) {
         if (isOwnerGone(session)) return Optional.of(End.Stopped.ACCOUNT_REMOVED);
-        return session.isJob()
+        return !session.purpose().servesApp()
                         && session.owner() instanceof UserId name
                         && of(name, session.account()) instanceof UserStatus.Disabled
                 ? Optional.of(End.Stopped.ACCOUNT_DISABLED)

@@ -13,6 +13,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState;
 
 /// An immutable snapshot of what this node knows about the cluster.
 /// @param version increases with every change of nodes or sessions, but not with new samples
@@ -142,5 +143,11 @@ public record View(
 
     public Optional<Sample> sample(SessionId id) {
         return Optional.ofNullable(samples.get(id));
+    }
+
+    public boolean isStarting(SessionId id) {
+        return session(id)
+                .filter(it -> it.state() instanceof SessionState.Starting)
+                .isPresent();
     }
 }

@@ -394,7 +394,7 @@ public final class AccessPolicy {
     public static boolean mayReadLogExcerpt(
             Principal who, boolean isOwner, Session session, LogExcerpt excerpt, Optional<LogReaders> readers) {
         if (readers.isPresent()) return readers.get().include(who);
-        boolean isPersonal = session.isJob() || session.exposesSecrets() || excerpt.mayHaveSecrets();
+        boolean isPersonal = session.purpose().hasPrivateLog() || session.exposesSecrets() || excerpt.mayHaveSecrets();
         return who.isAdmin() || isOwner || !isPersonal;
     }
 

@@ -16,46 +16,53 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.Owner;
 
 /// An app in the catalog.
-/// @param title the name shown to users, 1 to 80 characters
-/// @param description one sentence for the catalog, which may be empty
-/// @param directory the absolute path of the app's files, for kinds that have files
-/// @param command the program and its arguments, for kinds that run a command; may contain `{port}`, `{socket}` and
-///     `{prefix}`
-/// @param environment the session's environment variables
 /// @param demand the resources reserved for one session; see also `limits`
-/// @param startTimeout the maximum time from launch to the first valid response, from 1 second to 1 hour
-/// @param resumeWindow how long a disconnected page can reconnect and keep its state, from 5 seconds to 1 hour, or
-///     empty to disable reconnecting; applies only to kinds that support it (Shiny)
 /// @param where the constraints on which nodes may run the app
 /// @param service present if the app runs as a `Service`, which users do not start
 /// @param attachment present if the sessions belong to a server that is already running; see `Attachment`
 /// @param launching how the app's sessions are launched
 /// @param quota the app's usage limits
-/// @param source the location from which each node fetches the app's files; a node sets `directory` after fetching them
-/// @param category the heading under which the portal lists the app, 1 to 40 characters; apps without a category are
-///     listed last
 /// @param choices the choices offered to users, and the selected options
 public record App(
         AppId id,
         KindId kind,
-        String title,
-        String description,
-        Optional<String> directory,
-        List<String> command,
-        Map<String, String> environment,
+        Display display,
+        Program program,
         Resources demand,
         Audience audience,
-        IdlePolicy idle,
-        Duration startTimeout,
-        Optional<Duration> resumeWindow,
+        Timeouts timeouts,
         Where where,
         Optional<Service> service,
         Optional<Attachment> attachment,
         Launching launching,
         Quota quota,
-        Optional<Source> source,
-        Optional<String> category,
         Choices choices) {
+    /// @param title the name shown to users, 1 to 80 characters
+    /// @param description one sentence for the catalog, which may be empty
+    /// @param category the heading under which the portal lists the app, 1 to 40 characters; apps without a
+    ///     category are listed last
+    public record Display(String title, String description, Optional<String> category) {}
+
+    /// @param directory the absolute path of the app's files, for kinds that have files
+    /// @param command the program and its arguments, for kinds that run a command; may contain `{port}`, `{socket}`
+    ///     and `{prefix}`
+    /// @param environment the session's environment variables
+    /// @param source the location from which each node fetches the app's files; the node then sets `directory`
+    public record Program(
+            Optional<String> directory,
+            List<String> command,
+            Map<String, String> environment,
+            Optional<Source> source) {
+        public Program {
+            command = List.copyOf(command);
+            environment = Map.copyOf(environment);
+        }
+    }
+
+    /// @param startTimeout the maximum time from launch to the first valid response, from 1 second to 1 hour
+    /// @param resumeWindow how long a disconnected page can reconnect and keep its state, from 5 seconds to 1
+    ///     hour, or empty to disable reconnecting; applies only to kinds that support it (Shiny)
+    public record Timeouts(IdlePolicy idle, Duration startTimeout, Optional<Duration> resumeWindow) {}
 
     /// @param needs the labels and values that a node must have to run the app
     /// @param files whether the app uses its users' home directories, or empty for the default of its kind
@@ -74,6 +81,10 @@ public record App(
     public static final Optional<Duration> DEFAULT_RESUME_WINDOW = Optional.of(Duration.ofMinutes(5));
 
     public App {
+        String title = display.title();
+        Optional<String> category = display.category();
+        Duration startTimeout = timeouts.startTimeout();
+        Optional<Duration> resumeWindow = timeouts.resumeWindow();
         require(!title.isBlank() && title.length() <= 80, "the title of app " + id + " must have 1 to 80 characters");
         require(
                 category.isEmpty() || isCategory(category.get()),
@@ -87,8 +98,6 @@ public record App(
                                 && resumeWindow.get().compareTo(MAX_RESUME_WINDOW) <= 0,
                 "the setting `resume-window` of app " + id + " must be `none` or between 5 s and 1 h, not "
                         + resumeWindow);
-        command = List.copyOf(command);
-        environment = Map.copyOf(environment);
     }
 
     /// Creates an ordinary app (not a service) that can run on any node and has the default resume window.
@@ -107,24 +116,37 @@ public record App(
         this(
                 id,
                 kind,
-                title,
-                description,
-                directory,
-                command,
-                environment,
+                new Display(title, description, Optional.empty()),
+                new Program(directory, command, environment, Optional.empty()),
                 demand,
                 audience,
-                idle,
-                startTimeout,
-                DEFAULT_RESUME_WINDOW,
+                new Timeouts(idle, startTimeout, DEFAULT_RESUME_WINDOW),
                 Where.ANY,
                 Optional.empty(),
                 Optional.empty(),
                 Launching.ORDINARY,
                 Quota.NONE,
-                Optional.empty(),
-                Optional.empty(),
                 Choices.NONE);
+    }
+
+    public String title() {
+        return display.title();
+    }
+
+    public Optional<String> directory() {
+        return program.directory();
+    }
+
+    public List<String> command() {
+        return program.command();
+    }
+
+    public Map<String, String> environment() {
+        return program.environment();
+    }
+
+    public Duration startTimeout() {
+        return timeouts.startTimeout();
     }
 
     public static boolean isCategory(String text) {
@@ -207,7 +229,7 @@ public record App(
 
     /// Returns the app's directory, unless that directory is on the machines of an engine.
     public Optional<String> localDirectory() {
-        return runsOnEngine() ? Optional.empty() : directory;
+        return runsOnEngine() ? Optional.empty() : directory();
     }
 
     public App withLaunching(Launching other) {
@@ -242,11 +264,6 @@ public record App(
         return choices.apply(this, wanted);
     }
 
-    /// Returns the job, if the selection that was applied to this app has one.
-    public Optional<Job> job() {
-        return choices.made().job();
-    }
-
     public App withChoices(Choices other) {
         return copy(draft -> draft.choices = other);
     }
@@ -265,7 +282,7 @@ public record App(
 
     /// Returns a copy with additional environment variables.
     public App with(Map<String, String> more) {
-        Map<String, String> all = new HashMap<>(environment);
+        Map<String, String> all = new HashMap<>(environment());
         all.putAll(more);
         return copy(draft -> draft.environment = all);
     }
@@ -276,23 +293,16 @@ public record App(
         return new App(
                 id,
                 kind,
-                title,
-                description,
-                draft.directory,
-                draft.command,
-                draft.environment,
+                display,
+                new Program(draft.directory, draft.command, draft.environment, draft.source),
                 draft.demand,
                 draft.audience,
-                draft.idle,
-                startTimeout,
-                draft.resumeWindow,
+                new Timeouts(draft.idle, startTimeout(), draft.resumeWindow),
                 draft.where,
                 draft.service,
                 draft.attachment,
                 draft.launching,
                 draft.quota,
-                draft.source,
-                category,
                 draft.choices);
     }
 
@@ -303,14 +313,14 @@ public record App(
         Map<String, String> environment = environment();
         Resources demand = demand();
         Audience audience = audience();
-        IdlePolicy idle = idle();
-        Optional<Duration> resumeWindow = resumeWindow();
+        IdlePolicy idle = timeouts.idle();
+        Optional<Duration> resumeWindow = timeouts.resumeWindow();
         Where where = where();
         Optional<Service> service = service();
         Optional<Attachment> attachment = attachment();
         Launching launching = launching();
         Quota quota = quota();
-        Optional<Source> source = source();
+        Optional<Source> source = program.source();
         Choices choices = choices();
     }
 }

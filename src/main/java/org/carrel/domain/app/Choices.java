@@ -116,9 +116,7 @@ public record Choices(List<Choice> offered, Selection made) {
             variables.put(choice.variable(), option.name());
         }
         return chosen.with(variables)
-                .withChoices(new Choices(
-                        offered,
-                        new Selection(made, wanted.fresh(), wanted.safe(), wanted.unopenedUntil(), wanted.job())));
+                .withChoices(new Choices(offered, new Selection(made, wanted.fresh(), wanted.safe())));
     }
 
     private Optional<Choice> choice(String name) {

@@ -2,10 +2,8 @@ package org.carrel.domain.app;
 
 import static org.carrel.domain.Require.require;
 
-import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -14,11 +12,7 @@ import java.util.stream.Collectors;
 /// @param fresh whether to delete the saved workspace instead of restoring it. This applies to one start, so a session
 ///     does not store it
 /// @param safe whether to start an editor without its user's settings. This also applies to one start
-/// @param unopenedUntil present if a course, and not the user, asks for the session. The session keeps this value
-///     until it is opened, and otherwise ends at this time (docs/adr/0102)
-/// @param job present if the session runs a command in place of the app
-public record Selection(
-        Map<String, String> options, boolean fresh, boolean safe, Optional<Instant> unopenedUntil, Optional<Job> job) {
+public record Selection(Map<String, String> options, boolean fresh, boolean safe) {
     public static final Selection NONE = new Selection(Map.of());
 
     public Selection {
@@ -31,27 +25,15 @@ public record Selection(
     }
 
     public Selection(Map<String, String> options) {
-        this(options, false, false, Optional.empty(), Optional.empty());
+        this(options, false, false);
     }
 
     public Selection withFresh(boolean isFresh) {
-        return new Selection(options, isFresh, safe, unopenedUntil, job);
+        return new Selection(options, isFresh, safe);
     }
 
     public Selection withSafe(boolean isSafe) {
-        return new Selection(options, fresh, isSafe, unopenedUntil, job);
-    }
-
-    public Selection withUnopenedUntil(Optional<Instant> until) {
-        return new Selection(options, fresh, safe, until, job);
-    }
-
-    public Selection withJob(Optional<Job> other) {
-        return new Selection(options, fresh, safe, unopenedUntil, other);
-    }
-
-    public boolean isEarlyStart() {
-        return unopenedUntil.isPresent();
+        return new Selection(options, fresh, isSafe);
     }
 
     /// Parses the format that `toString` produces.

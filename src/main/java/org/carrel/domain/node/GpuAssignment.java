@@ -16,7 +16,7 @@ final class GpuAssignment {
         if (count == 0) return List.of();
         Set<String> taken = sessions.stream()
                 .filter(entry -> entry.state().isLive())
-                .flatMap(entry -> entry.session().gpus().stream())
+                .flatMap(entry -> entry.session().spec().gpus().stream())
                 .collect(Collectors.toSet());
         // COMPAT(cd1a2a9): A session that an earlier version started lists its GPUs by index instead of by name.
         return IntStream.range(0, gpus.size())

@@ -49,7 +49,7 @@ final class IndexedSessions {
                 case UNSTEADY -> live && !isSteady(entry);
                 case ENDED -> !live;
                 case SHARED -> live && session.owner().is(Role.SHARED);
-                case WITH_GPUS -> live && !session.gpus().isEmpty();
+                case WITH_GPUS -> live && !session.spec().gpus().isEmpty();
                 case WITH_SHARING -> session.sharing() != Sharing.NONE;
             };
         }

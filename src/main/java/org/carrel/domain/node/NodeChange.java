@@ -12,6 +12,7 @@ import org.carrel.domain.node.NodeState.Step;
 import org.carrel.domain.session.FairQueue;
 import org.carrel.domain.session.FairQueue.Waiter;
 import org.carrel.domain.session.IdempotencyKey;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -144,7 +145,7 @@ final class NodeChange {
         if (seats.findFreeSeat(start).isPresent()) return grant(start, request);
         Optional<String> never = Shortage.permanent(rules, start.app().demand());
         if (never.isPresent()) return new NodeAnswer.Impossible(Message.plain(never.get()));
-        NodeLoad load = sessions.load(start.key(), start.app().choices().made().isEarlyStart());
+        NodeLoad load = sessions.load(start.purpose().isUnclaimed());
         Resources charge = load.charge(start.app());
         Optional<String> shortage = Shortage.of(rules, charge, load.withIdleAsleep())
                 .map(sessions.guests()::explain)
@@ -180,7 +181,8 @@ final class NodeChange {
                     .ifPresent(waited ->
                             queue = queue.addOrRenew(request, ask.demand(), waited, ask.retryInterval(), now));
         List<Waiter<Resources>> before = waitersAhead(request, ask.waited().orElse(Duration.ZERO));
-        NodeLoad load = sessions.load(ask.key(), ask.isEarlyStart());
+        NodeLoad load =
+                sessions.load(ask.isEarlyStart() || Purpose.of(ask.key()).isUnclaimed());
         boolean seat = seats.anyFree(ask.key());
         return new NodeAnswer.Report(
                 load,

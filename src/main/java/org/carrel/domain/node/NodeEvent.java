@@ -9,6 +9,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.MemoryKill;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -39,7 +40,8 @@ public sealed interface NodeEvent {
             String requestId,
             Optional<String> warm,
             Optional<SessionId> shared,
-            Optional<AccountId> account)
+            Optional<AccountId> account,
+            Purpose purpose)
             implements NodeEvent {
         public Start(
                 SessionKey key,
@@ -48,7 +50,7 @@ public sealed interface NodeEvent {
                 String requestId,
                 Optional<String> warm,
                 Optional<SessionId> shared) {
-            this(key, app, newId, requestId, warm, shared, Optional.empty());
+            this(key, app, newId, requestId, warm, shared, Optional.empty(), Purpose.of(key));
         }
 
         public Start(SessionKey key, App app, SessionId newId, String requestId, Optional<String> warm) {

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.carrel.domain.DurationFormat;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.IndexedSessions.Group;
 import org.carrel.domain.node.NodeState.Adopted;
@@ -21,11 +20,13 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.PreloadedSessionKeys;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Seats;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
@@ -105,19 +106,17 @@ final class SessionTransitions {
     /// Returns the session that prevents another start with this key. A job does so even after it has ended.
     Optional<Session> holderOf(SessionKey key) {
         Optional<Session> live = entries.liveOf(key).map(Entry::session);
-        if (live.isPresent() || !JobKeys.isJob(key)) return live;
+        if (live.isPresent() || !JobKeys.hasJobName(key)) return live;
         return entries.in(Group.ENDED).stream()
                 .map(Entry::session)
-                .filter(it -> it.isJob() && it.key().equals(key))
+                .filter(it -> it.purpose().runsAtMostOnce() && it.key().equals(key))
                 .findFirst();
     }
 
-    /// Returns the load that a new session with this key competes with. Warm sessions do not count against a user's
+    /// Returns the load that a new session competes with. Warm sessions do not count against a user's
     /// session, because they can be evicted.
-    NodeLoad load(SessionKey key, boolean isEarlyStart) {
-        return isEarlyStart || key.owner().is(Role.WARM)
-                ? load(_ -> true, guests).with(overcommit).withIdleAwake()
-                : usersLoad();
+    NodeLoad load(boolean isUnclaimed) {
+        return isUnclaimed ? load(_ -> true, guests).with(overcommit).withIdleAwake() : usersLoad();
     }
 
     NodeLoad usersLoad() {
@@ -214,19 +213,9 @@ final class SessionTransitions {
         stopWarmUntil(load -> load.fits(charge));
         Reserved reserved = new Reserved(now.plus(rules.reservationTimeout()), 0);
         App app = start.app();
-        Session session = new Session(
-                        id,
-                        start.key(),
-                        app.job().isPresent() ? Job.KIND : app.kind(),
-                        app.demand(),
-                        rules.node(),
-                        now,
-                        reserved,
-                        Sharing.NONE,
-                        app.choices().made().withFresh(false).withSafe(false),
-                        List.of())
-                .boundTo(start.account())
-                .withPublishedApp(app);
+        SessionSpec spec = SessionSpec.of(start.purpose(), app);
+        Session session =
+                new Session(id, start.key(), spec, rules.node(), now, reserved, Sharing.NONE, start.account());
         put(new Entry(session, app.startTimeout(), Optional.of(app), Optional.empty()));
         entries = entries.withCharge(id, charge);
         settle();
@@ -420,11 +409,8 @@ final class SessionTransitions {
                     if (isPast(prober ? deadline.plus(rules.launchGrace()) : deadline)) onStartTimeout(entry, workload);
                 }
                 case Ready ready -> {
-                    if (entry.session()
-                            .chosen()
-                            .unopenedUntil()
-                            .filter(this::isPast)
-                            .isPresent()) stop(entry.session().id(), NOT_OPENED);
+                    if (entry.session().purpose() instanceof Purpose.Early(var until) && isPast(until))
+                        stop(entry.session().id(), NOT_OPENED);
                 }
                 case Draining(var workload, var deadline, var reason) -> {
                     if (isPast(deadline)) forceStop(entry, workload, reason);

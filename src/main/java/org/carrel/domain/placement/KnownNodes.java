@@ -106,7 +106,7 @@ public record KnownNodes(List<KnownNode> members) {
                 .filter(KnownNode::runsSessions)
                 .map(KnownNode::name)
                 .toList();
-        if (running.size() <= MAX_NODES_TO_QUERY_ALL || placementRequest.isJob()) return running;
+        if (running.size() <= MAX_NODES_TO_QUERY_ALL || placementRequest.runsAtMostOnce()) return running;
         return Stream.concat(
                         candidates(placementRequest).stream().limit(QUERY_BATCH_SIZE),
                         hintedHolders(placementRequest.key()).stream())

@@ -8,6 +8,7 @@ import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.quota.QuotaCall;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
@@ -23,13 +24,19 @@ public sealed interface PlacementCall {
 
     /// A query that is passed unchanged to the node's agent. The response is a `NodeAnswer.Report`.
     /// @param selection the options that the app must offer on that node
-    record Query(NodeEvent.Query query, Selection selection) implements PlacementCall {}
+    record Query(NodeEvent.Query query, Selection selection, Purpose purpose) implements PlacementCall {}
 
     /// Asks a node to reserve a session. The node supplies its own definition of the app and a new session ID.
     /// @param epoch the epoch that the node returned for the preceding query
     /// @param selection the options with which the session starts
     record Reserve(
-            SessionKey key, String requestId, FencingToken token, long epoch, Duration waited, Selection selection)
+            SessionKey key,
+            String requestId,
+            FencingToken token,
+            long epoch,
+            Duration waited,
+            Selection selection,
+            Purpose purpose)
             implements PlacementCall {
         public NodeEvent.Reserve event(App app, SessionId newId, Optional<String> warm) {
             return event(app, newId, warm, Optional.empty(), Optional.empty());
@@ -43,7 +50,10 @@ public sealed interface PlacementCall {
                 Optional<SessionId> shared,
                 Optional<AccountId> account) {
             return new NodeEvent.Reserve(
-                    new NodeEvent.Start(key, app, newId, requestId, warm, shared, account), token, epoch, waited);
+                    new NodeEvent.Start(key, app, newId, requestId, warm, shared, account, purpose),
+                    token,
+                    epoch,
+                    waited);
         }
     }
 

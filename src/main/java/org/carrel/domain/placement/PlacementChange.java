@@ -144,7 +144,7 @@ final class PlacementChange {
     private void onAgentReply(NodeName from, PlacementCall call, NodeAnswer answer) {
         switch (phase) {
             case Querying querying -> {
-                if (call instanceof PlacementCall.Query(var ask, var selection)
+                if (call instanceof PlacementCall.Query(var ask, var _, var _)
                         && ask.token().equals(querying.heldLock().token())) onReport(querying, from, answer);
             }
             case Reserving reserving -> {
@@ -215,7 +215,7 @@ final class PlacementChange {
         heldLock.holder().filter(this::isMember).ifPresent(asked::add);
         // A node that has left the cluster may have run the job first.
         unconfirmed.stream()
-                .filter(node -> isMember(node) || placementRequest.isJob())
+                .filter(node -> isMember(node) || placementRequest.runsAtMostOnce())
                 .forEach(asked::add);
         phase = new Querying(heldLock, startedAt, now, now, asked, Map.of());
     }
@@ -246,11 +246,11 @@ final class PlacementChange {
     /// A job is stricter than other sessions, because it must not run twice (docs/adr/0122). Any node may have run a
     /// repeated job, and even a new job waits for a node that may have received its reservation.
     private List<NodeName> nodesToWaitFor(Querying querying) {
-        if (placementRequest.isJob() && !ignoreUnresponsive)
+        if (placementRequest.runsAtMostOnce() && !ignoreUnresponsive)
             return querying.queried().stream()
                     .filter(node -> !querying.reports().containsKey(node))
                     .toList();
-        if (!placementRequest.isJob() && ignoreUnresponsive) return List.of();
+        if (!placementRequest.runsAtMostOnce() && ignoreUnresponsive) return List.of();
         return CapacitySurvey.unresponsiveHolders(querying, knownNodes, placementRequest, unconfirmed);
     }
 
@@ -350,14 +350,15 @@ final class PlacementChange {
                 heldLock.token(),
                 best.epoch(),
                 waited().orElse(Duration.ZERO),
-                placementRequest.selection());
+                placementRequest.selection(),
+                placementRequest.purpose());
         phase = new Reserving(heldLock, startedAt, now, best.node(), call, ranked.subList(1, ranked.size()));
     }
 
     private void reserveAtNextNode(Reserving reserving) {
         // The node stays unconfirmed, because a delayed or duplicated reservation may still reach the node and succeed.
         // Such a stray session is stopped later. That is too late for a job, which first needs a new token.
-        if (!reserving.next().isEmpty() && !placementRequest.isJob()) {
+        if (!reserving.next().isEmpty() && !placementRequest.runsAtMostOnce()) {
             reserveAt(reserving.next(), reserving.heldLock(), reserving.startedAt());
             return;
         }
@@ -470,7 +471,8 @@ final class PlacementChange {
                                     querying.heldLock().token(),
                                     isQueued ? waited() : Optional.empty(),
                                     pollInterval()),
-                            placementRequest.selection())));
+                            placementRequest.selection(),
+                            placementRequest.purpose())));
         }
         return sent;
     }

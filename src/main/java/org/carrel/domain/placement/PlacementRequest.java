@@ -8,6 +8,7 @@ import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeLoad;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 
@@ -26,6 +27,7 @@ public record PlacementRequest(
         HomeLocation home,
         PlacementStrategy strategy,
         Selection selection,
+        Purpose purpose,
         Optional<String> engine) {
     public PlacementRequest {
         labels = Map.copyOf(labels);
@@ -42,6 +44,7 @@ public record PlacementRequest(
                 new HomeLocation.Shared(),
                 PlacementStrategy.SPREAD,
                 Selection.NONE,
+                Purpose.of(key),
                 Optional.empty());
     }
 
@@ -57,6 +60,7 @@ public record PlacementRequest(
                 HomeLocation.SHARED,
                 PlacementStrategy.SPREAD,
                 app.choices().made(),
+                Purpose.of(key),
                 app.engine());
     }
 
@@ -71,8 +75,8 @@ public record PlacementRequest(
         return load.charge(key.app(), demand, guarantees);
     }
 
-    public boolean isJob() {
-        return selection.job().isPresent();
+    public boolean runsAtMostOnce() {
+        return purpose.runsAtMostOnce();
     }
 
     public boolean fitsIn(NodeLoad load) {
@@ -86,18 +90,24 @@ public record PlacementRequest(
 
     public PlacementRequest on(NodeName node) {
         return new PlacementRequest(
-                key, demand, guarantees, labels, Optional.of(node), home, strategy, selection, engine);
+                key, demand, guarantees, labels, Optional.of(node), home, strategy, selection, purpose, engine);
     }
 
     public PlacementRequest with(HomeLocation other) {
-        return new PlacementRequest(key, demand, guarantees, labels, chosen, other, strategy, selection, engine);
+        return new PlacementRequest(
+                key, demand, guarantees, labels, chosen, other, strategy, selection, purpose, engine);
     }
 
     public PlacementRequest with(PlacementStrategy other) {
-        return new PlacementRequest(key, demand, guarantees, labels, chosen, home, other, selection, engine);
+        return new PlacementRequest(key, demand, guarantees, labels, chosen, home, other, selection, purpose, engine);
+    }
+
+    public PlacementRequest with(Purpose other) {
+        return new PlacementRequest(key, demand, guarantees, labels, chosen, home, strategy, selection, other, engine);
     }
 
     public PlacementRequest withLabels(Map<String, String> others) {
-        return new PlacementRequest(key, demand, guarantees, others, chosen, home, strategy, selection, engine);
+        return new PlacementRequest(
+                key, demand, guarantees, others, chosen, home, strategy, selection, purpose, engine);
     }
 }

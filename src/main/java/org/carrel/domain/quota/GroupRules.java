@@ -28,7 +28,7 @@ public record GroupRules(Map<String, GroupRule> rules) {
 
     /// @param groups the user's groups
     public Allowance of(App app, Owner user, Set<String> groups) {
-        return new Allowance(idle(app.idle(), groups), limits(app, user, groups), budgets(app, groups));
+        return new Allowance(idle(app.timeouts().idle(), groups), limits(app, user, groups), budgets(app, groups));
     }
 
     /// Returns the most generous disk quota of these groups, which may be `GroupRule.UNLIMITED_DISK`.

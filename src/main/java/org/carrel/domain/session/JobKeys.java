@@ -17,8 +17,8 @@ public final class JobKeys {
         return new SessionKey(user, app, PREFIX + HexFormat.of().formatHex(requestDigest, 0, 8));
     }
 
-    /// Checks only the form of the name, which a user may also give to an ordinary session. See `Session.isJob`.
-    public static boolean isJob(SessionKey key) {
+    /// Checks only the form of the name, which a user may also give to an ordinary session. See `Purpose`.
+    public static boolean hasJobName(SessionKey key) {
         return key.name().startsWith(PREFIX) && NAME.matcher(key.name()).matches();
     }
 }

@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.Job;
-import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
@@ -17,102 +15,37 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
 /// One instance of an app, from its reservation to its end.
-/// @param kind the app's kind when the session started, or `Job.KIND`. Later changes to the app have no effect
-/// @param demand the resources that are reserved for the session on its node
 /// @param since when the session was reserved
 /// @param sharing the users who may use the session besides its owner
-/// @param chosen the options with which the session was started
-/// @param gpus the names of the GPUs that were assigned when the session started
 /// @param account the owner's account. COMPAT(c597d6f5): Empty if the owner is not a user, or if an earlier Carrel
 ///     version started the session
-/// @param publishedApp the GUID of the app, if a user published it. Another app can take over the app's address, but
-///     never its GUID
-/// @param release the release of the published app. COMPAT(c597d6f5): Empty if an earlier Carrel version started the
-///     session
 /// @param memoryKill the latest kill of one of the session's processes for lack of memory
 /// @param sleep present while the session is asleep, and if it was stopped in its sleep
 public record Session(
         SessionId id,
         SessionKey key,
-        KindId kind,
-        Resources demand,
+        SessionSpec spec,
         NodeName node,
         Instant since,
         SessionState state,
         Sharing sharing,
-        Selection chosen,
-        List<String> gpus,
         Optional<AccountId> account,
-        Optional<String> publishedApp,
-        Optional<String> release,
         Optional<MemoryKill> memoryKill,
         Optional<Sleep> sleep) {
-    public Session {
-        gpus = List.copyOf(gpus);
-    }
-
     /// Creates a session that is awake and has not run out of memory.
     public Session(
             SessionId id,
             SessionKey key,
-            KindId kind,
-            Resources demand,
+            SessionSpec spec,
             NodeName node,
             Instant since,
             SessionState state,
             Sharing sharing,
-            Selection chosen,
-            List<String> gpus,
-            Optional<AccountId> account,
-            Optional<String> publishedApp,
-            Optional<String> release) {
-        this(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                state,
-                sharing,
-                chosen,
-                gpus,
-                account,
-                publishedApp,
-                release,
-                Optional.empty(),
-                Optional.empty());
+            Optional<AccountId> account) {
+        this(id, key, spec, node, since, state, sharing, account, Optional.empty(), Optional.empty());
     }
 
-    /// Creates a session without an account; see `boundTo`.
-    public Session(
-            SessionId id,
-            SessionKey key,
-            KindId kind,
-            Resources demand,
-            NodeName node,
-            Instant since,
-            SessionState state,
-            Sharing sharing,
-            Selection chosen,
-            List<String> gpus) {
-        this(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                state,
-                sharing,
-                chosen,
-                gpus,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    /// Creates a session without sharing, selected options or GPUs.
+    /// Creates a session without sharing, selected options, GPUs or an account.
     public Session(
             SessionId id,
             SessionKey key,
@@ -121,7 +54,31 @@ public record Session(
             NodeName node,
             Instant since,
             SessionState state) {
-        this(id, key, kind, demand, node, since, state, Sharing.NONE, Selection.NONE, List.of());
+        this(
+                id,
+                key,
+                SessionSpec.of(Purpose.of(key), kind, demand, Selection.NONE),
+                node,
+                since,
+                state,
+                Sharing.NONE,
+                Optional.empty());
+    }
+
+    public Purpose purpose() {
+        return spec.purpose();
+    }
+
+    public KindId kind() {
+        return spec.kind();
+    }
+
+    public Resources demand() {
+        return spec.demand();
+    }
+
+    public Optional<String> publishedApp() {
+        return spec.publishedApp();
     }
 
     public Owner owner() {
@@ -133,19 +90,15 @@ public record Session(
     }
 
     public Optional<Job> job() {
-        return chosen.job();
-    }
-
-    public boolean isJob() {
-        return job().isPresent();
+        return purpose().asJob();
     }
 
     /// Returns the other jobs that this job's request has started. A request that reaches both sides of a
     /// partition starts a job on each side (docs/adr/0122).
     public List<SessionId> duplicatesAmong(Stream<Session> candidates) {
-        if (!isJob()) return List.of();
+        if (!purpose().runsAtMostOnce()) return List.of();
         return candidates
-                .filter(it -> it.isJob() && it.key.equals(key) && !it.id.equals(id))
+                .filter(it -> it.purpose().runsAtMostOnce() && it.key.equals(key) && !it.id.equals(id))
                 .map(Session::id)
                 .distinct()
                 .sorted()
@@ -154,134 +107,48 @@ public record Session(
 
     /// Returns the status of a job that has ended by itself. A short job does so without ever being ready.
     public Optional<Integer> jobExitStatus() {
-        return isJob() && state instanceof SessionState.Ended(End.Exited exited, var _)
+        return job().isPresent() && state instanceof SessionState.Ended(End.Exited exited, var _)
                 ? Optional.of(exited.status())
                 : Optional.empty();
     }
 
     /// Returns whether a course started this session for its owner, who has not opened it.
     public boolean isUnopened() {
-        return chosen.isEarlyStart();
+        return purpose() instanceof Purpose.Early;
     }
 
-    /// Returns whether the session is warm or unopened. It holds nobody's work, so it gives way to any user.
     public boolean isUnclaimed() {
-        return owner().is(Owner.Role.WARM) || isUnopened();
+        return purpose().isUnclaimed();
     }
 
     /// Returns this unclaimed session assigned to a user.
     public Session claimed(SessionKey by, Instant at, SessionState next) {
-        return new Session(
-                id,
-                by,
-                kind,
-                demand,
-                node,
-                at,
-                next,
-                Sharing.NONE,
-                chosen.withUnopenedUntil(Optional.empty()),
-                gpus,
-                Optional.empty(),
-                publishedApp,
-                release,
-                memoryKill,
-                sleep);
+        SessionSpec claimed = spec.withPurpose(Purpose.of(by));
+        return new Session(id, by, claimed, node, at, next, Sharing.NONE, Optional.empty(), memoryKill, sleep);
     }
 
     public Session withState(SessionState next) {
-        return new Session(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                next,
-                sharing,
-                chosen,
-                gpus,
-                account,
-                publishedApp,
-                release,
-                memoryKill,
-                sleep);
+        return new Session(id, key, spec, node, since, next, sharing, account, memoryKill, sleep);
     }
 
     public Session withSharing(Sharing next) {
-        return new Session(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                state,
-                next,
-                chosen,
-                gpus,
-                account,
-                publishedApp,
-                release,
-                memoryKill,
-                sleep);
+        return new Session(id, key, spec, node, since, state, next, account, memoryKill, sleep);
+    }
+
+    public Session withSpec(SessionSpec other) {
+        return new Session(id, key, other, node, since, state, sharing, account, memoryKill, sleep);
     }
 
     public Session withGpus(List<String> others) {
-        return new Session(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                state,
-                sharing,
-                chosen,
-                others,
-                account,
-                publishedApp,
-                release,
-                memoryKill,
-                sleep);
+        return withSpec(spec.withGpus(others));
     }
 
     public Session withMemoryKill(Optional<MemoryKill> kill) {
-        return new Session(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                state,
-                sharing,
-                chosen,
-                gpus,
-                account,
-                publishedApp,
-                release,
-                kill,
-                sleep);
+        return new Session(id, key, spec, node, since, state, sharing, account, kill, sleep);
     }
 
     public Session withSleep(Optional<Sleep> next) {
-        return new Session(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                state,
-                sharing,
-                chosen,
-                gpus,
-                account,
-                publishedApp,
-                release,
-                memoryKill,
-                next);
+        return new Session(id, key, spec, node, since, state, sharing, account, memoryKill, next);
     }
 
     /// Returns whether a user who joins the session now could read its owner's personal secrets.
@@ -301,43 +168,11 @@ public record Session(
     /// Records the owner's account, unless the session already has one.
     public Session boundTo(Optional<AccountId> owner) {
         if (account.isPresent() || owner.isEmpty()) return this;
-        return new Session(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                state,
-                sharing,
-                chosen,
-                gpus,
-                owner,
-                publishedApp,
-                release,
-                memoryKill,
-                sleep);
+        return new Session(id, key, spec, node, since, state, sharing, owner, memoryKill, sleep);
     }
 
     /// Records which published app the session runs, if any.
     public Session withPublishedApp(App app) {
-        Optional<String> guid = app.launching().published().map(Published::guid);
-        Optional<String> name = app.launching().published().map(Published::release);
-        return new Session(
-                id,
-                key,
-                kind,
-                demand,
-                node,
-                since,
-                state,
-                sharing,
-                chosen,
-                gpus,
-                account,
-                guid,
-                name,
-                memoryKill,
-                sleep);
+        return withSpec(spec.withPublishedApp(app));
     }
 }

@@ -42,7 +42,7 @@ public record BranchInfo(
     public record NodeCommitInfo(String node, @Nullable String commit) {}
 
     static BranchInfo of(App app, BranchRecord record, ClusterReport cluster) {
-        Source source = app.source().orElseThrow();
+        Source source = app.program().source().orElseThrow();
         Source.Branch branch = LocalBranches.branchOf(app);
         String key = BranchCommits.key(app);
         List<String> errors = errors(key, record, cluster);

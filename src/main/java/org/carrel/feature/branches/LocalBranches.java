@@ -26,12 +26,12 @@ record LocalBranches(NodeName name, boolean isAgent, DownloadingAppCatalog sourc
         return catalog.ids().stream()
                 .sorted(Comparator.comparing(AppId::value))
                 .flatMap(id -> catalog.definition(id).stream())
-                .filter(app -> app.source().flatMap(Source::branch).isPresent())
+                .filter(app -> app.program().source().flatMap(Source::branch).isPresent())
                 .toList();
     }
 
     static Source.Branch branchOf(App app) {
-        return app.source().flatMap(Source::branch).orElseThrow();
+        return app.program().source().flatMap(Source::branch).orElseThrow();
     }
 
     static String abbreviate(String commit) {

@@ -58,8 +58,7 @@ public record CourseAttendance(
             unreachable.addAll(ended.unreachable());
         }
         List<Session> sessions = known.values().stream()
-                .filter(it -> !it.isUnopened()
-                        && !it.isJob()
+                .filter(it -> it.purpose().isAttended()
                         && course.includesSession(it.key(), members)
                         && meeting.overlaps(new Meeting(it.since(), endOf(it))))
                 .filter(it -> !sleptThrough(meeting, it, sleepers.getOrDefault(it.app(), Set.of())))

@@ -102,7 +102,7 @@ public final class CourseCapacityForecaster {
     /// starting or stopping do not.
     private boolean didLastStartFail(AppId app) {
         return view.reachableSessions()
-                .filter(it -> it.app().equals(app) && !it.isJob())
+                .filter(it -> it.app().equals(app) && it.purpose().servesApp())
                 .filter(it -> it.state() instanceof SessionState.Ready || it.state() instanceof SessionState.Ended)
                 .max(Comparator.comparing(Session::since))
                 .filter(it -> it.state() instanceof SessionState.Ended(End.Failed _, var _))
@@ -152,8 +152,9 @@ public final class CourseCapacityForecaster {
         return courses.catalog()
                 .find(session.app())
                 .map(it -> it.app())
-                .filter(app -> app.choices().validationError(session.chosen()).isEmpty())
-                .map(app -> app.withSelection(session.chosen()).guarantees())
+                .filter(app ->
+                        app.choices().validationError(session.spec().chosen()).isEmpty())
+                .map(app -> app.withSelection(session.spec().chosen()).guarantees())
                 .orElse(Guarantees.ALL);
     }
 

@@ -16,6 +16,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
@@ -89,9 +90,9 @@ record EarlyEditors(Courses courses, AppCatalog catalog, Starts starts, History 
         if (meeting.isEmpty() || hasHadSession(key, meeting.get())) return;
         // The student may have lost access during the wait.
         if (students(course, key.app()).stream().noneMatch(it -> it.user().equals(key.owner()))) return;
-        Selection early = Selection.NONE.withUnopenedUntil(meeting.map(Meeting::until));
-        StartResult result = starts.start(
-                new SessionRequest(key, new RequestId(RandomBytes.hex(8)), Optional.empty(), early, false, false));
+        Purpose early = new Purpose.Early(meeting.get().until());
+        StartResult result = starts.start(new SessionRequest(
+                key, new RequestId(RandomBytes.hex(8)), Optional.empty(), Selection.NONE, false, false, early));
         if (result instanceof StartResult.Granted(var session)) {
             log.info("editor started early session={} owner={} course={}", session.id(), key.owner(), course.id());
             // A session on another node takes a moment to appear in this node's view.
@@ -123,9 +124,11 @@ record EarlyEditors(Courses courses, AppCatalog catalog, Starts starts, History 
                 HistoryQuery.LATEST,
                 1);
         if (history.views().current().table().ofOwner(key.owner()).values().stream()
-                .filter(it -> !it.isJob())
+                .filter(it -> it.purpose().servesApp())
                 .anyMatch(it -> it.app().equals(key.app()) && it.state().isLive() || ended.matches(it))) return true;
         // Placement refuses the start if an unreachable node has the student's home or may run the session.
-        return !history.search(ended, it -> !it.isJob(), 1).sessions().isEmpty();
+        return !history.search(ended, it -> it.purpose().servesApp(), 1)
+                .sessions()
+                .isEmpty();
     }
 }

@@ -2,7 +2,6 @@ package org.carrel.feature.folders;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,13 +26,15 @@ import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.server.NodeContext;
 import org.carrel.session.LaunchObserver;
+import org.carrel.session.agent.Launch;
+import org.carrel.session.agent.LaunchStep;
 import org.carrel.session.agent.NamedUsers;
-import org.carrel.session.agent.SessionFolders;
 import org.carrel.session.kind.BundledFiles;
+import org.carrel.session.kind.KindDriver.Site;
 
 /// Gives users the folders of their groups, in sessions and in *My files*. A folder that is unavailable does not
 /// prevent the start of a session.
-final class MemberFolders implements SessionFolders, NamedUsers, GroupFolders, AlertSource {
+final class MemberFolders implements LaunchStep, NamedUsers, GroupFolders, AlertSource {
     private static final String SCRIPT = "link-folders.sh";
 
     private final FolderProblems problems = new FolderProblems(FolderProblems.MISSING);
@@ -57,17 +58,23 @@ final class MemberFolders implements SessionFolders, NamedUsers, GroupFolders, A
     }
 
     @Override
-    public LaunchSpec addTo(LaunchSpec spec, Session session) throws IOException, InterruptedException {
+    public Stage stage() {
+        return Stage.FOLDERS;
+    }
+
+    @Override
+    public LaunchSpec complete(Launch launch, Site site, LaunchSpec spec) throws IOException, InterruptedException {
+        if (!launch.runsAsOwner()) return spec;
         try (Closer uses = new Closer()) {
-            return addTo(spec, session, uses);
+            return addTo(spec, launch.session(), uses);
         }
     }
 
     private LaunchSpec addTo(LaunchSpec spec, Session session, Closer uses) throws IOException, InterruptedException {
         List<FolderSettings> all = settings.get();
         if (all.isEmpty()
-                || spec.container().isPresent()
-                || spec.engine().isPresent()
+                || spec.options().container().isPresent()
+                || spec.options().engine().isPresent()
                 || !(spec.user() instanceof UserId name)) return spec;
         UserStatus user = node.users.statuses.of(name, session.account());
         Map<GroupFolder, Path> paths = new LinkedHashMap<>();
@@ -80,7 +87,7 @@ final class MemberFolders implements SessionFolders, NamedUsers, GroupFolders, A
                     problems.report(folder.name(), failed);
                 }
         // Even without folders, a session with a home runs the script, which removes outdated links.
-        if (paths.isEmpty() && !spec.keepsFiles()) return spec;
+        if (paths.isEmpty() && !spec.storage().keepsFiles()) return spec;
         LaunchObserver quotas = node.extensions.find(LaunchObserver.class).orElse(LaunchObserver.NONE);
         for (GroupFolder folder : paths.keySet())
             if (folder.writable()) quotas.beforeLaunch(session.id(), folder.owner());
@@ -147,18 +154,16 @@ final class MemberFolders implements SessionFolders, NamedUsers, GroupFolders, A
     }
 
     private LaunchSpec withLinks(LaunchSpec spec, Map<GroupFolder, Path> paths) {
-        Map<String, String> files = new HashMap<>(spec.files());
-        files.putAll(BundledFiles.read("/feature/folders/", List.of(SCRIPT)));
+        Map<String, String> files = new HashMap<>(BundledFiles.read("/feature/folders/", List.of(SCRIPT)));
         files.put(
                 "group-folders",
                 paths.entrySet().stream()
                         .map(it -> it.getKey().name() + " " + it.getValue() + "\n")
                         .collect(Collectors.joining()));
         Path script = node.apps.processLauncher.directory(spec.id()).resolve(SCRIPT);
-        List<String> argv =
-                new ArrayList<>(List.of("/bin/sh", script.toString(), spec.keepsFiles() ? "home" : "temporary"));
-        argv.addAll(spec.argv());
-        return spec.withFolders(List.copyOf(paths.keySet()), argv, files);
+        String home = spec.storage().keepsFiles() ? "home" : "temporary";
+        return spec.with(spec.program().plusFiles(files).wrappedIn("/bin/sh", script.toString(), home))
+                .withFolders(List.copyOf(paths.keySet()));
     }
 
     @Override

@@ -85,7 +85,7 @@ final class JobNotifier implements AutoCloseable {
     }
 
     private void add(Session job) {
-        if (!job.isJob() || !(job.state() instanceof Ended ended) || pending.size() >= MAX_PENDING) return;
+        if (job.job().isEmpty() || !(job.state() instanceof Ended ended) || pending.size() >= MAX_PENDING) return;
         ClusterJob sending = ClusterJob.of("job-mail", job.id().value()).withTurns(TURN);
         pending.putIfAbsent(
                 job.id(), new Pending(job, ended.at(), new Claimant(sending, parts.gateways.local(), parts.time)));

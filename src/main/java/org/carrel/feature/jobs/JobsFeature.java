@@ -62,6 +62,7 @@ public final class JobsFeature implements Feature {
                 since,
                 HistoryQuery.LATEST,
                 HistoryQuery.MAX_LIMIT);
-        return history.search(query, Session::isJob, JobNotifier.MAX_PENDING).sessions();
+        return history.search(query, session -> session.job().isPresent(), JobNotifier.MAX_PENDING)
+                .sessions();
     }
 }

@@ -15,6 +15,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Choice;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
@@ -179,24 +180,22 @@ final class KubernetesCheck {
     }
 
     private boolean tryPod(String subject, App app) throws IOException, InterruptedException {
-        EngineRequest request = new EngineRequest(app, Optional.of(ACCOUNT));
+        EngineRequest request = new EngineRequest(app, Optional.of(ACCOUNT), Purpose.INTERACTIVE);
         String directory = SessionManifests.DIRECTORY;
         LaunchSpec spec = new LaunchSpec(
                 SESSION,
                 USER,
-                app.command(),
-                app.environment(),
-                "",
+                new LaunchSpec.Program(app.command(), app.environment(), "", Map.of()),
                 new Endpoint.Unix(directory + "/run/s"),
-                Map.of(),
                 app.limits(),
-                Optional.empty(),
-                OptionalInt.empty(),
-                app.launching().container(),
-                true,
-                Map.of(),
-                List.of(),
-                Optional.of(request));
+                new LaunchSpec.Options(
+                        Optional.empty(),
+                        OptionalInt.empty(),
+                        app.launching().container(),
+                        Map.of(),
+                        List.of(),
+                        Optional.of(request)),
+                new LaunchSpec.Storage(true, List.of()));
         try {
             return dryRun(
                     subject,

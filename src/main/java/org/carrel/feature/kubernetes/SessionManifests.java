@@ -43,9 +43,10 @@ final class SessionManifests {
         this.node = node;
         this.submission = submission;
         launch = submission.spec();
-        container = launch.container()
+        container = launch.options()
+                .container()
                 .orElseThrow(() -> new LaunchException("an app needs an `image` to run on Kubernetes"));
-        boolean needsHome = launch.keepsFiles() && launch.user() instanceof UserId;
+        boolean needsHome = launch.storage().keepsFiles() && launch.user() instanceof UserId;
         home = submission.request().account().filter(_ -> needsHome).map(account -> new HomeVolume(settings, account));
         if (needsHome && home.isEmpty())
             throw new LaunchException("could not find the account that owns your home directory; sign in again");
@@ -105,7 +106,7 @@ final class SessionManifests {
         nobody:x:65534:65534::/nonexistent:/bin/false
         """.formatted(userName(), settings.uid(), homePath()));
         data.put("group", "root:x:0:\n" + userName() + ":x:" + settings.uid() + ":\nusers:x:100:\nnogroup:x:65534:\n");
-        launch.files().forEach((name, text) -> data.put(FILE_PREFIX + name, text));
+        launch.program().files().forEach((name, text) -> data.put(FILE_PREFIX + name, text));
         return secret;
     }
 
@@ -121,7 +122,7 @@ final class SessionManifests {
     }
 
     private void annotate(ObjectNode annotations) {
-        launch.labels().forEach((name, value) -> {
+        launch.options().labels().forEach((name, value) -> {
             if (ANNOTATION.matcher(name).matches()) annotations.put(name, value);
         });
         annotations
@@ -136,11 +137,14 @@ final class SessionManifests {
     private ObjectNode appContainer() {
         ObjectNode app = newContainer(PodNames.APP_CONTAINER, container.image(), container.pull());
         // As under Docker, the image's entry point stays, and its default command keeps its working directory.
-        launch.argv().forEach(argument -> app.withArrayProperty("args").add(escape(argument)));
-        if (!launch.argv().isEmpty() && !launch.directory().isEmpty()) app.put("workingDir", launch.directory());
+        launch.program()
+                .argv()
+                .forEach(argument -> app.withArrayProperty("args").add(escape(argument)));
+        if (!launch.program().argv().isEmpty() && !launch.program().directory().isEmpty())
+            app.put("workingDir", launch.program().directory());
         Map<String, String> variables = new TreeMap<>(
                 Map.of("HOME", homePath(), "USER", userName(), "LOGNAME", userName(), "TMPDIR", DIRECTORY + "/tmp"));
-        variables.putAll(launch.environment());
+        variables.putAll(launch.program().environment());
         variables.forEach((name, value) ->
                 app.withArrayProperty("env").addObject().put("name", name).put("value", escape(value)));
         addResources(app.withObject("/resources/requests"), app.withObject("/resources/limits"));
@@ -176,13 +180,13 @@ final class SessionManifests {
                 .add("sh");
         // The access token starts as an empty file that the sidecar replaces. A changed Secret takes a minute to
         // arrive.
-        launch.files().forEach((name, text) -> {
+        launch.program().files().forEach((name, text) -> {
             if (text.isEmpty()) command.add(DIRECTORY + "/" + name);
         });
         List.of("--", "/opt/carrel/carrel", "inside", "session").forEach(command::add);
         List.of("--credentials", CREDENTIALS + "/credentials", "--directory", DIRECTORY)
                 .forEach(command::add);
-        launch.port().ifPresent(port -> command.add("--port").add(Integer.toString(port)));
+        launch.options().port().ifPresent(port -> command.add("--port").add(Integer.toString(port)));
         // A quota refuses a pod unless every container sets the values that the quota counts.
         inside.withObject("/resources/requests").put("cpu", "50m").put("memory", "64Mi");
         ObjectNode limits = inside.withObject("/resources/limits").put("memory", insideMemoryLimit());
@@ -211,7 +215,7 @@ final class SessionManifests {
         mount(inside, SECRET_VOLUME, CREDENTIALS);
         for (String name : List.of("passwd", "group"))
             mount(app, SECRET_VOLUME, "/etc/" + name).put("subPath", name);
-        launch.files().forEach((name, text) -> {
+        launch.program().files().forEach((name, text) -> {
             if (!text.isEmpty())
                 mount(app, SECRET_VOLUME, DIRECTORY + "/" + name).put("subPath", FILE_PREFIX + name);
         });

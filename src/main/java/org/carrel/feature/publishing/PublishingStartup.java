@@ -34,6 +34,7 @@ import org.carrel.feature.publishing.keys.ContentEnvironment;
 import org.carrel.feature.publishing.keys.ContentKeyIdentities;
 import org.carrel.feature.publishing.keys.IssuedKey;
 import org.carrel.feature.publishing.keys.IssuedKeys;
+import org.carrel.feature.publishing.keys.PublishedVariablesStep;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.outputs.LocalRuns;
 import org.carrel.feature.publishing.outputs.OutputFiles;
@@ -92,12 +93,12 @@ import org.carrel.server.RunningNode;
 import org.carrel.server.SessionServices;
 import org.carrel.server.WebServices;
 import org.carrel.server.host.StateDirectory;
-import org.carrel.session.PublishedSecrets;
 import org.carrel.session.access.Documents;
 import org.carrel.session.access.PathModeRule;
 import org.carrel.session.access.PredecessorConnections;
 import org.carrel.session.access.PublishedApis;
 import org.carrel.session.agent.Agent;
+import org.carrel.session.agent.LaunchStep;
 import org.carrel.web.page.Tab;
 import org.carrel.web.rest.Publishers;
 
@@ -208,7 +209,7 @@ final class PublishingStartup implements Feature.Startup {
         store.onChange(keys::requestReview);
         ContentEnvironment environment =
                 new ContentEnvironment(store, catalog, items, keys, schedules::zoneOf, node.localUrl);
-        node.extensions.provide(PublishedSecrets.class, environment);
+        node.extensions.provide(LaunchStep.class, new PublishedVariablesStep(environment));
         node.extensions.provide(
                 Identities.class,
                 new ContentKeyIdentities(node.users.auth.identities(), records, store, items, InstantSource.system()));

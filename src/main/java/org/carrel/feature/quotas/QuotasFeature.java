@@ -60,6 +60,7 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.UserServices;
 import org.carrel.session.LaunchObserver;
+import org.carrel.session.agent.LaunchStep;
 import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;
 import org.carrel.web.page.Tab;
@@ -97,10 +98,12 @@ public final class QuotasFeature implements Feature {
         node.extensions.provide(DiskWrites.class, guards);
         Baselines baselines = new Baselines(node.store, use, node.users.registry, meter, node.time);
         node.extensions.provide(HomeAdditions.class, guards.watching(baselines));
-        node.extensions.provide(LaunchObserver.class, (session, owner) -> {
+        LaunchObserver observer = (session, owner) -> {
             guards.wake();
             baselines.beforeLaunch(session, owner);
-        });
+        };
+        node.extensions.provide(LaunchObserver.class, observer);
+        node.extensions.provide(LaunchStep.class, new DiskQuotaStep(observer));
         node.extensions.provide(Banners.Personal.class, new DiskBanners(use, node.time));
         node.extensions.provide(
                 RightsByName.class, name -> limits(node).byUser().containsKey(name));

@@ -23,7 +23,10 @@ enum SecretDelivery {
                 || app.service().isPresent()) return NO_EDITOR;
         if (app.attachment().isPresent() || app.storage().isPresent()) return UNSUPPORTED;
         if (app.audience().sharing().administrators()) return ADMINS_ENTER;
-        return app.source().isPresent() || !SessionPackages.environments(app).isEmpty() ? IF_APPROVED : ALWAYS;
+        return app.program().source().isPresent()
+                        || !SessionPackages.environments(app).isEmpty()
+                ? IF_APPROVED
+                : ALWAYS;
     }
 
     boolean happens(boolean isApproved) {

@@ -16,11 +16,10 @@ import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.session.PersonalSecrets;
 
 /// Stores the users' secrets, and passes them to new sessions. Unlike files and apps, secrets are never transferred to
 /// another account.
-public final class SecretStore implements PersonalSecrets {
+public final class SecretStore {
     /// Lists the names of a session's secrets, so that RStudio can leave them out of its saved state.
     private static final String NAMES_VARIABLE = "CARREL_SECRET_NAMES";
 
@@ -35,7 +34,7 @@ public final class SecretStore implements PersonalSecrets {
         this.kinds = kinds;
     }
 
-    @Override
+    /// Returns the secrets for a new session. The result is empty if the app may not have them.
     public Map<String, SecretValue> of(Session session, App app) {
         UserSecrets secrets = session.account().map(this::of).orElse(UserSecrets.NONE);
         Map<String, SecretValue> values = secrets.variables().values();

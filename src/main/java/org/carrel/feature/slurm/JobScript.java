@@ -34,18 +34,19 @@ final class JobScript {
     static String of(Submission submission, String carrel) throws IOException {
         LaunchSpec spec = submission.spec();
         List<String> lines = new ArrayList<>(List.of(functions(), "create_directory " + quote(submission.directory())));
-        spec.files().keySet().forEach(name -> Require.matching(FILE, name, "a file name"));
-        Map<String, String> files = new TreeMap<>(spec.files());
+        spec.program().files().keySet().forEach(name -> Require.matching(FILE, name, "a file name"));
+        Map<String, String> files = new TreeMap<>(spec.program().files());
         files.put(".credentials", submission.credentials());
         files.put(".start", startScript(submission));
         files.forEach((name, content) -> lines.add("write_file " + name + " " + quote(content)));
         for (String module : SlurmOptions.modules(submission.request().app()))
             lines.add("load_module " + quote(module));
-        if (spec.container().isPresent())
+        if (spec.options().container().isPresent())
             lines.add("require " + JobSetupFailure.APPTAINER.status + " command -v apptainer");
-        if (spec.port().isPresent())
+        if (spec.options().port().isPresent())
             lines.add("require " + JobSetupFailure.NETWORK.status + " " + PRIVATE_NETWORK + " true");
-        String fallbackLog = submission.request().app().job().isPresent() ? " carrel-job-" + spec.id() + ".log" : "";
+        String fallbackLog =
+                submission.request().purpose().asJob().isPresent() ? " carrel-job-" + spec.id() + ".log" : "";
         lines.add("run_session " + quote(carrel) + fallbackLog + "\n");
         return String.join("\n", lines);
     }
@@ -55,27 +56,30 @@ final class JobScript {
         LaunchSpec spec = submission.spec();
         String directory = submission.directory();
         List<String> lines = new ArrayList<>(List.of(": >" + quote(directory + "/.started")));
-        Map<String, String> variables = new TreeMap<>(spec.environment());
+        Map<String, String> variables = new TreeMap<>(spec.program().environment());
         variables.remove("HOME");
         variables.put("TMPDIR", directory + "/tmp");
         variables.put("CARREL_SESSION", spec.id().value());
         // Without the prefix, the image's own variables would take precedence.
-        String prefix = spec.container().isPresent() ? "APPTAINERENV_" : "";
+        String prefix = spec.options().container().isPresent() ? "APPTAINERENV_" : "";
         variables.forEach((name, value) -> {
             Require.matching(VARIABLE, name, "a variable name");
             lines.add("export " + prefix + name + "=" + quote(value));
         });
-        String workingDirectory = spec.directory().isEmpty() ? "\"$HOME\"" : quote(spec.directory());
+        String workingDirectory = spec.program().directory().isEmpty()
+                ? "\"$HOME\""
+                : quote(spec.program().directory());
         List<String> command = new ArrayList<>(List.of("exec --"));
-        if (spec.port().isPresent())
+        if (spec.options().port().isPresent())
             command.add(PRIVATE_NETWORK + " perl "
-                    + quote(PortRelay.script(directory + "/run/s", spec.port().getAsInt())));
-        if (spec.container().isPresent()) {
+                    + quote(PortRelay.script(
+                            directory + "/run/s", spec.options().port().getAsInt())));
+        if (spec.options().container().isPresent()) {
             // The container has a private /tmp, which needs a mount point if the session's directory is below /tmp.
             lines.add("mkdir -p " + quote(directory + "/.root/tmp") + " " + quote(directory + "/.root" + directory));
-            command.add(apptainer(submission, spec.container().get(), workingDirectory));
+            command.add(apptainer(submission, spec.options().container().get(), workingDirectory));
         } else lines.add("cd -- " + workingDirectory + " || exit");
-        command.add(quote(spec.argv()));
+        command.add(quote(spec.program().argv()));
         lines.add(String.join(" ", command) + "\n");
         return String.join("\n", lines);
     }
@@ -85,7 +89,7 @@ final class JobScript {
         // Without --no-eval, Apptainer passes variables and arguments through a shell.
         List<String> argv = new ArrayList<>(List.of(
                 "apptainer",
-                spec.argv().isEmpty() ? "run" : "exec",
+                spec.program().argv().isEmpty() ? "run" : "exec",
                 "--no-eval",
                 "--no-mount=tmp",
                 "--bind=" + submission.directory() + "/.root/tmp:/tmp",

@@ -108,7 +108,10 @@ final class SlurmEngine implements Engine, EngineChoices {
             return new SlurmCommand.Submit(
                     names.of(submission.spec().id()),
                     policies.request(
-                            user, SlurmOptions.allocation(submission.request().app())),
+                            user,
+                            SlurmOptions.allocation(
+                                    submission.request().app(),
+                                    submission.request().purpose())),
                     JobScript.of(submission, settings.carrel()));
         } catch (IllegalArgumentException | IOException invalid) {
             throw new LaunchException("the app cannot be started: " + invalid.getMessage(), invalid);

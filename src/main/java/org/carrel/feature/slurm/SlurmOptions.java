@@ -20,6 +20,7 @@ import org.carrel.config.LaunchingReader;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.EngineOptions;
 import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.domain.session.Purpose;
 import org.carrel.launch.protocol.SlurmCommand;
 import org.carrel.launch.protocol.SlurmCommand.Allocation;
 
@@ -97,17 +98,21 @@ final class SlurmOptions implements EngineSchema {
 
     @Override
     public Optional<Duration> timeLimit(App app) {
-        return Optional.of(Duration.ofMinutes(minutes(app)));
+        return Optional.of(Duration.ofMinutes(minutes(app, Purpose.INTERACTIVE)));
     }
 
     static Allocation allocation(App app) {
+        return allocation(app, Purpose.INTERACTIVE);
+    }
+
+    static Allocation allocation(App app, Purpose purpose) {
         Map<String, String> values = values(app);
         ResourceLimits limits = app.limits();
         return new Allocation(
                 values.getOrDefault(PARTITION.key(), ""),
                 values.getOrDefault(ACCOUNT.key(), ""),
                 values.getOrDefault(QOS.key(), ""),
-                minutes(app),
+                minutes(app, purpose),
                 Math.max(1, Math.ceilDiv(Math.max(limits.cpuShare(), limits.cpuMillis()), 1000)),
                 Math.ceilDiv(Math.max(limits.memoryBytes(), app.demand().memoryBytes()), 1 << 20) + INSIDE_MEMORY_MIB,
                 values.getOrDefault(GPU_TYPE.key(), ""),
@@ -124,9 +129,9 @@ final class SlurmOptions implements EngineSchema {
     }
 
     /// A user's job asks for no more time than it needs, so that Slurm can start it sooner.
-    private static int minutes(App app) {
+    private static int minutes(App app, Purpose purpose) {
         int allowed = minutes(values(app).getOrDefault(HOURS.key(), HOURS.defaultValue()));
-        return app.job()
+        return purpose.asJob()
                 .map(job -> (int) Math.min(allowed, job.timeLimit().toMinutes() + JOB_MARGIN_MINUTES))
                 .orElse(allowed);
     }

@@ -145,7 +145,8 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
 
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException, InterruptedException {
-        Container container = spec.container()
+        Container container = spec.options()
+                .container()
                 .orElseThrow(() -> new LaunchException("the app's settings do not specify a container image"));
         if (!(spec.endpoint() instanceof Endpoint.Unix(var socket))
                 || !host.sockets(spec.id()).equals(Path.of(socket).getParent()))
@@ -155,8 +156,9 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         JsonNode image = images.inspect(container);
         Map<String, String> etcFiles = users.of(image.path("Id").asText(), instanceDirectory());
         Map<String, String> files = new HashMap<>(etcFiles);
-        files.putAll(spec.files());
-        ContainerHost.RunAs runAs = host.createDirectories(spec.id(), spec.user(), spec.keepsFiles(), files);
+        files.putAll(spec.program().files());
+        ContainerHost.RunAs runAs =
+                host.createDirectories(spec.id(), spec.user(), spec.storage().keepsFiles(), files);
         try {
             ContainerSpec containerSpec =
                     containerSpec(spec, container, image.path("Config"), runAs, socket, etcFiles.keySet());
@@ -208,10 +210,11 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         if (!runAs.home().equals(temporary)) mounts.add(new Mount(runAs.home(), runAs.home(), false));
         // An app's downloaded files are in the home of the app's system user, which is already mounted if the session
         // runs as that user.
-        if (!spec.directory().isEmpty()
+        if (!spec.program().directory().isEmpty()
                 && container.path().isEmpty()
-                && !Path.of(spec.directory()).startsWith(runAs.home()))
-            mounts.add(new Mount(realPath(spec.directory()), spec.directory(), true));
+                && !Path.of(spec.program().directory()).startsWith(runAs.home()))
+            mounts.add(new Mount(
+                    realPath(spec.program().directory()), spec.program().directory(), true));
         for (Volume volume : container.volumes()) {
             Volume users = volume.of(spec.user());
             Mount mount = new Mount(realPath(users.source()), users.target(), users.readOnly());
@@ -219,18 +222,19 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
             mounts.add(mount);
         }
         List<String> entrypoint = new ArrayList<>(perl().command());
-        if (spec.port().isPresent())
-            entrypoint.addAll(PortRelay.script(socket, spec.port().getAsInt()));
+        if (spec.options().port().isPresent())
+            entrypoint.addAll(PortRelay.script(socket, spec.options().port().getAsInt()));
         else if (runAs.isPersonalAccount()) entrypoint.addAll(List.of("-e", SHARE_SOCKET_SCRIPT, socket));
         else entrypoint.addAll(List.of("-e", UMASK_SCRIPT));
         image.path("Entrypoint").forEach(word -> entrypoint.add(word.asText()));
-        List<String> command = new ArrayList<>(spec.argv());
+        List<String> command = new ArrayList<>(spec.program().argv());
         if (command.isEmpty()) image.path("Cmd").forEach(word -> command.add(word.asText()));
         if (command.isEmpty() && image.path("Entrypoint").isEmpty())
             throw new IllegalArgumentException("the image " + container.image()
                     + " has no default command, and the app's settings do not specify a command");
         Map<String, String> labels = new HashMap<>(container.labels());
-        labels.putAll(spec.labels()); // The app must not override the labels that identify the session's user.
+        labels.putAll(
+                spec.options().labels()); // The app must not override the labels that identify the session's user.
         Optional<Cgroup> cap = prepareCap(spec);
         ContainerSpec result = new ContainerSpec(
                 spec.id(),
@@ -241,13 +245,13 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                         command,
                         environment(spec, runAs, temporary),
                         // The image's default command runs in the image's working directory.
-                        spec.argv().isEmpty() ? "" : spec.directory()),
+                        spec.program().argv().isEmpty() ? "" : spec.program().directory()),
                 new ContainerSpec.User(runAs.uid(), runAs.gid(), runAs.groups()),
-                container.network().orElse(spec.port().isPresent() ? NO_NETWORK : DEFAULT_NETWORK),
+                container.network().orElse(spec.options().port().isPresent() ? NO_NETWORK : DEFAULT_NETWORK),
                 mounts,
                 new ContainerSpec.Allocation(
                         spec.limits(),
-                        spec.gpus(),
+                        spec.options().gpus(),
                         cap.map(Cgroup::engineName).orElse(""),
                         cap.map(it -> MemoryRules.of(spec.limits(), it.isV1())).orElse(MemoryRules.DEFAULT)),
                 labels,
@@ -303,7 +307,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                 // Deliver signals to all processes of the session.
                 "TINI_KILL_PROCESS_GROUP",
                 "1"));
-        environment.putAll(spec.environment());
+        environment.putAll(spec.program().environment());
         return environment;
     }
 

@@ -126,15 +126,16 @@ public final class EngineLauncher implements Launcher, EngineWorkloads, StartupF
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException, InterruptedException {
         SessionId id = spec.id();
-        EngineRequest request = spec.engine().filter(it -> runsHere(it.app())).orElseThrow(this::wrongEngine);
+        EngineRequest request =
+                spec.options().engine().filter(it -> runsHere(it.app())).orElseThrow(this::wrongEngine);
         // An engine may choose a random directory, so it is not asked a second time.
         if (!(spec.endpoint() instanceof Endpoint.Unix(var socket)) || !socket.endsWith(APP_SOCKET))
             throw new LaunchException(
                     "the app must listen on the socket in its own directory, not on " + spec.endpoint());
         String directory = socket.substring(0, socket.length() - APP_SOCKET.length());
         String secret = RandomBytes.hex(SECRET_BYTES);
-        EngineSession session = create(
-                id, EngineRecord.of(spec, request.app(), secret, context.time().instant()));
+        EngineSession session =
+                create(id, EngineRecord.of(spec, request, secret, context.time().instant()));
         var credentials = new InsideCredentials(
                 settings.host(),
                 settings.port() == 0 ? port() : settings.port(),

@@ -11,6 +11,7 @@ import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.Termination;
 import org.carrel.domain.user.Owner;
+import org.carrel.launch.EngineRequest;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.jspecify.annotations.Nullable;
@@ -57,15 +58,16 @@ record EngineRecord(
         REMOVED
     }
 
-    static EngineRecord of(LaunchSpec spec, App app, String secret, Instant now) {
+    static EngineRecord of(LaunchSpec spec, EngineRequest request, String secret, Instant now) {
+        App app = request.app();
         boolean isShared = app.service().isPresent() || app.launching().seats() > 1;
         Intent intent = new Intent(
                 hash(secret),
                 spec.user(),
                 now,
-                spec.files().keySet(),
+                spec.program().files().keySet(),
                 isShared ? MAX_SHARED_STREAMS : MAX_STREAMS,
-                app.job().isPresent());
+                !request.purpose().servesApp());
         return new EngineRecord(intent, Stage.SUBMITTED, null, null, false);
     }
 

@@ -335,14 +335,14 @@ public final class ProcessLauncher
                 && !sockets.equals(Path.of(unix.path()).getParent()))
             throw new LaunchException("the session's socket " + unix.path() + " must be in the directory " + sockets);
         List<String> argv = new ArrayList<>();
-        if (spec.port().isPresent()) {
+        if (spec.options().port().isPresent()) {
             if (!(spec.endpoint() instanceof Endpoint.Unix(var socket)))
                 throw new LaunchException("Carrel needs a Unix socket to relay connections to"
                         + " the app's port, but the session's address is " + spec.endpoint());
             argv.add("perl");
-            argv.addAll(PortRelay.script(socket, spec.port().getAsInt()));
+            argv.addAll(PortRelay.script(socket, spec.options().port().getAsInt()));
         }
-        argv.addAll(spec.argv());
+        argv.addAll(spec.program().argv());
         long startNanos = System.nanoTime();
         SessionLeader identity;
         try {
@@ -350,18 +350,18 @@ public final class ProcessLauncher
                     spec.id(),
                     spec.user(),
                     argv,
-                    spec.environment(),
-                    spec.directory(),
-                    spec.files(),
+                    spec.program().environment(),
+                    spec.program().directory(),
+                    spec.program().files(),
                     spec.limits(),
-                    spec.port().isPresent(),
-                    spec.keepsFiles(),
+                    spec.options().port().isPresent(),
+                    spec.storage().keepsFiles(),
                     accountOf(spec.user()),
-                    spec.folders()));
+                    spec.storage().folders()));
         } catch (IllegalArgumentException e) {
             throw new LaunchException("the app cannot be started: " + e.getMessage(), e);
         }
-        (spec.files().containsKey(BackgroundWorkloads.QUIET_FILE) ? log.atDebug() : log.atInfo())
+        (spec.program().files().containsKey(BackgroundWorkloads.QUIET_FILE) ? log.atDebug() : log.atInfo())
                 .log(
                         "session process started session={} user={} pid={} uid={} took_ms={}",
                         spec.id(),

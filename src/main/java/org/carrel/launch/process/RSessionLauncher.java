@@ -83,7 +83,8 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
 
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException {
-        String name = spec.account()
+        String name = spec.options()
+                .account()
                 .orElseThrow(() -> new LaunchException(
                         "the user needs a system account to start a session in the system's RStudio Server"));
         Account account = SystemAccounts.named(name)
@@ -95,7 +96,8 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
         SessionId holder = sessionsByUid.putIfAbsent(account.uid(), spec.id());
         if (holder != null && !holder.equals(spec.id()))
             throw new LaunchException("the account " + name + " already has a session on this node");
-        if (spec.environment().containsKey(WorkspaceScript.FRESH_VARIABLE)) discardWorkspace(spec.id(), account.uid());
+        if (spec.program().environment().containsKey(WorkspaceScript.FRESH_VARIABLE))
+            discardWorkspace(spec.id(), account.uid());
         else protectWorkspace(spec.id(), account.uid());
         log.info("session attached to RStudio Server session={} user={} account={}", spec.id(), spec.user(), name);
         return new Handle(

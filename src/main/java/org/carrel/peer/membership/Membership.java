@@ -265,7 +265,8 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
     @Override
     public void close() {
         requestStop(parts.localViews().current().sessions().values().stream()
-                .noneMatch(session -> session.state().isLive() || session.isJob()));
+                .noneMatch(
+                        session -> session.state().isLive() || session.purpose().runsAtMostOnce()));
         Threads.join(thread, CLOSE_TIMEOUT);
     }
 

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.carrel.base.json.Json;
-import org.carrel.cluster.view.JobJson;
+import org.carrel.cluster.view.PurposeJson;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
@@ -26,6 +26,7 @@ import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
@@ -96,18 +97,18 @@ public final class NodeMessageCodec {
                 end,
                 session.sharing().equals(Sharing.NONE) ? null : SharingJson.of(session.sharing()),
                 zeroToNull(session.demand().gpus()),
-                session.gpus().isEmpty() ? null : session.gpus(),
-                toJson(session.chosen()),
-                session.chosen().unopenedUntil().orElse(null),
+                session.spec().gpus().isEmpty() ? null : session.spec().gpus(),
+                toJson(session.spec().chosen()),
+                PurposeJson.of(session.purpose()).unopenedUntil(),
                 session.account().map(AccountId::value).orElse(null),
                 session.publishedApp().orElse(null),
-                session.release().orElse(null),
+                session.spec().release().orElse(null),
                 session.state().queue().map(NodeMessageCodec::toJson).orElse(null),
                 session.memoryKill().map(NodeMessageCodec::toJson).orElse(null),
                 session.sleep()
                         .map(it -> new SleepJson(it.since(), it.swapBytes(), it.isExpendable()))
                         .orElse(null),
-                JobJson.of(session.chosen()));
+                PurposeJson.of(session.purpose()).job());
     }
 
     private static MemoryKillJson toJson(MemoryKill kill) {
@@ -136,22 +137,23 @@ public final class NodeMessageCodec {
     }
 
     static Session session(SessionJson json) {
+        SessionKey key = key(json.key());
         return new Session(
                 new SessionId(json.id()),
-                key(json.key()),
-                new KindId(json.kind()),
-                new Resources(json.cpuMillis(), json.memoryBytes(), nullToZero(json.gpus())),
+                key,
+                new SessionSpec(
+                        new PurposeJson(json.unopenedUntil(), json.job()).toPurpose(key),
+                        new KindId(json.kind()),
+                        new Resources(json.cpuMillis(), json.memoryBytes(), nullToZero(json.gpus())),
+                        selection(json.choices()),
+                        Optional.ofNullable(json.gpuNames()).orElse(List.of()),
+                        Optional.ofNullable(json.publishedApp()),
+                        Optional.ofNullable(json.release())),
                 new NodeName(json.node()),
                 json.since(),
                 state(json),
                 sharing(json.sharing()),
-                selection(json.choices())
-                        .withUnopenedUntil(Optional.ofNullable(json.unopenedUntil()))
-                        .withJob(JobJson.read(json.job())),
-                Optional.ofNullable(json.gpuNames()).orElse(List.of()),
                 Optional.ofNullable(json.account()).map(AccountId::new),
-                Optional.ofNullable(json.publishedApp()),
-                Optional.ofNullable(json.release()),
                 Optional.ofNullable(json.memoryKill()).flatMap(NodeMessageCodec::memoryKill),
                 Optional.ofNullable(json.sleep()).map(it -> new Sleep(it.since(), it.swapBytes(), it.expendable())));
     }

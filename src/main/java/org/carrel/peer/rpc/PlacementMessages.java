@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.cluster.view.JobJson;
 import org.carrel.cluster.view.OvercommitJson;
+import org.carrel.cluster.view.PurposeJson;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
@@ -23,6 +24,8 @@ import org.carrel.domain.placement.KeyLockAnswer;
 import org.carrel.domain.placement.KeyLockCall;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
+import org.carrel.domain.session.Job;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.peer.rpc.NodeMessages.EndJson;
@@ -115,9 +118,8 @@ final class PlacementMessages {
                             fencingTokenOf(turn),
                             Optional.ofNullable(waitedMillis).map(PlacementMessages::clampDuration),
                             clampDuration(againMillis)),
-                    NodeMessageCodec.selection(choices)
-                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil))
-                            .withJob(JobJson.read(job)));
+                    NodeMessageCodec.selection(choices),
+                    new PurposeJson(unopenedUntil, job).toPurpose(keyOf(key)));
         }
     }
 
@@ -144,9 +146,8 @@ final class PlacementMessages {
                     clampDuration(waitedMillis),
                     NodeMessageCodec.selection(choices)
                             .withFresh(Boolean.TRUE.equals(fresh))
-                            .withSafe(Boolean.TRUE.equals(safe))
-                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil))
-                            .withJob(JobJson.read(job)));
+                            .withSafe(Boolean.TRUE.equals(safe)),
+                    new PurposeJson(unopenedUntil, job).toPurpose(keyOf(key)));
         }
     }
 
@@ -305,7 +306,8 @@ final class PlacementMessages {
     /// @param safe null if the node runs an older version that always loads the user's settings. COMPAT(0.17.0)
     /// @param earlyStarts null if the node runs an older version that would treat an early start as the user's own.
     ///     COMPAT(0.10.0)
-    /// @param jobs null if the node runs an older version that would start the editor in place of a job. COMPAT(0.10.0)
+    /// @param jobs null if the node runs an older version that would start the editor in place of a job.
+    ///     COMPAT(0.10.0)
     record Report(
             LoadJson load,
             long epoch,
@@ -414,7 +416,8 @@ final class PlacementMessages {
             case PlacementCall.ForQuota(var quota) -> QuotaMessages.toJson(quota);
             case PlacementCall.Query(
                     NodeEvent.Query(var key, var demand, var once, var asker, var turn, var waited, var again, var _),
-                    var selection) ->
+                    var selection,
+                    var purpose) ->
                 new Look(
                         NodeMessageCodec.toJson(key),
                         demand.cpuMillis(),
@@ -426,9 +429,16 @@ final class PlacementMessages {
                         again.toMillis(),
                         NodeMessageCodec.zeroToNull(demand.gpus()),
                         NodeMessageCodec.toJson(selection),
-                        selection.unopenedUntil().orElse(null),
-                        JobJson.of(selection));
-            case PlacementCall.Reserve(var key, var once, var turn, var epoch, var waited, var selection) ->
+                        PurposeJson.of(purpose).unopenedUntil(),
+                        PurposeJson.of(purpose).job());
+            case PlacementCall.Reserve(
+                    var key,
+                    var once,
+                    var turn,
+                    var epoch,
+                    var waited,
+                    var selection,
+                    var purpose) ->
                 new Reserve(
                         NodeMessageCodec.toJson(key),
                         once,
@@ -438,8 +448,8 @@ final class PlacementMessages {
                         NodeMessageCodec.toJson(selection),
                         selection.fresh() ? true : null,
                         selection.safe() ? true : null,
-                        selection.unopenedUntil().orElse(null),
-                        JobJson.of(selection));
+                        PurposeJson.of(purpose).unopenedUntil(),
+                        PurposeJson.of(purpose).job());
             case PlacementCall.Withdraw(NodeEvent.Withdraw(var key, var once, var extent, var because)) ->
                 new Withdraw(
                         NodeMessageCodec.toJson(key),
@@ -453,19 +463,32 @@ final class PlacementMessages {
     /// session, such as the memory size. If the call includes such options, an older node is marked as unsuitable.
     static PlacementReply reply(PlacementCall call, Answer answer) {
         Optional<Message> problem = call instanceof PlacementCall.Query query && answer instanceof Report json
-                ? findUnsupported(query.selection(), json)
+                ? findUnsupported(query.purpose(), json).or(() -> findUnsupported(query.selection(), json))
                 : Optional.empty();
         return problem.isPresent() && answer.reply() instanceof PlacementReply.OfAgent(NodeAnswer.Report report)
                 ? new PlacementReply.OfAgent(report.withProblem(problem))
                 : answer.reply();
     }
 
+    /// A node that does not know a purpose would start an interactive session in its place.
+    private static Optional<Message> findUnsupported(Purpose purpose, Report report) {
+        return switch (purpose) {
+            case Job _ -> report.jobs() == null ? Optional.of(JOBS_UNSUPPORTED) : Optional.empty();
+            case Purpose.Early _ -> report.earlyStarts() == null ? Optional.of(CHOICES_UNSUPPORTED) : Optional.empty();
+            case Purpose.Interactive _,
+                    Purpose.Warm _,
+                    Purpose.Shared _,
+                    Purpose.ForkParent _,
+                    Purpose.Replica _,
+                    Purpose.ApiProcess _ -> Optional.empty();
+        };
+    }
+
     private static Optional<Message> findUnsupported(Selection selection, Report report) {
-        if (selection.job().isPresent() && report.jobs() == null) return Optional.of(JOBS_UNSUPPORTED);
+
         boolean isIgnored = !selection.isEmpty() && report.choices() == null
                 || selection.fresh() && report.fresh() == null
-                || selection.safe() && report.safe() == null
-                || selection.isEarlyStart() && report.earlyStarts() == null;
+                || selection.safe() && report.safe() == null;
         return isIgnored ? Optional.of(CHOICES_UNSUPPORTED) : Optional.empty();
     }
 

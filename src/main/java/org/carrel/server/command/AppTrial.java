@@ -48,7 +48,7 @@ record AppTrial(Settings settings, KindRegistry kinds, TrialHost host, DelayedEx
     static Optional<String> obstacle(App app) {
         if (app.runsOnEngine()) return Optional.of("it runs on an engine");
         if (app.attachment().isPresent()) return Optional.of("its RStudio Server needs a real user's account");
-        if (app.source().isPresent()) return Optional.of("only the server downloads its `source`");
+        if (app.program().source().isPresent()) return Optional.of("only the server downloads its `source`");
         if (app.service().filter(it -> !it.install().isEmpty()).isPresent())
             return Optional.of("only the server runs its `install` command");
         if (app.withSelection(Selection.NONE).demand().gpus() > 0)

@@ -59,7 +59,6 @@ import org.carrel.session.Homes;
 import org.carrel.session.Progress;
 import org.carrel.session.ProgressFeed;
 import org.carrel.session.Reservations;
-import org.carrel.session.SessionExtras;
 import org.carrel.session.Sessions;
 import org.carrel.session.StartResult;
 import org.carrel.session.WarmSessionTarget;
@@ -110,38 +109,19 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<KindDriver> kinds,
             InstantSource time)
             throws IOException {
-        return open(
-                settings,
-                appCatalog,
-                launchers,
-                kinds,
-                time,
-                SessionExtras.NONE,
-                SessionFolders.NONE,
-                UserStatuses.NONE);
+        return open(settings, appCatalog, launchers, kinds, time, LaunchExtensions.NONE, UserStatuses.NONE);
     }
 
-    /// @param sessionExtras supplies additional environment variables and labels for new sessions
     public static Agent open(
             AgentSettings settings,
             AppCatalog appCatalog,
             List<Launcher> launchers,
             List<KindDriver> kinds,
             InstantSource time,
-            SessionExtras sessionExtras,
-            SessionFolders folders,
+            LaunchExtensions extensions,
             UserStatuses users)
             throws IOException {
-        return open(
-                settings,
-                appCatalog,
-                launchers,
-                kinds,
-                time,
-                sessionExtras,
-                folders,
-                users,
-                AgentContext.Failpoint.NONE);
+        return open(settings, appCatalog, launchers, kinds, time, extensions, users, AgentContext.Failpoint.NONE);
     }
 
     static Agent open(
@@ -150,8 +130,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<Launcher> launchers,
             List<KindDriver> kinds,
             InstantSource time,
-            SessionExtras sessionExtras,
-            SessionFolders folders,
+            LaunchExtensions extensions,
             UserStatuses users,
             AgentContext.Failpoint failpoint)
             throws IOException {
@@ -165,8 +144,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                     launchers,
                     kinds,
                     time,
-                    sessionExtras,
-                    folders,
+                    extensions,
                     users,
                     failpoint,
                     lock);
@@ -182,8 +160,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<Launcher> launchers,
             List<KindDriver> kinds,
             InstantSource time,
-            SessionExtras sessionExtras,
-            SessionFolders folders,
+            LaunchExtensions extensions,
             UserStatuses users,
             AgentContext.Failpoint failpoint,
             FileChannel lock)
@@ -219,7 +196,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         List<NodeState.Adopted> adopted = adoption.adopt();
         this.adoptedJobs = adopted.stream()
                 .map(NodeState.Adopted::session)
-                .filter(Session::isJob)
+                .filter(session -> session.purpose().runsAtMostOnce())
                 .toList();
         NodeState.Step start = NodeDrain.restore(agentContext, NodeState.adopting(rules, epoch, adopted, now), now);
         this.orphans = new OrphanWorkloads(agentContext, adoption.orphans());
@@ -228,6 +205,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.effectRunner = new EffectRunner(
                 agentContext,
                 startTimes,
+                threads -> new ReadinessWait(agentContext, viewPublisher, threads, failpoint),
                 threads -> new SessionStartup(
                         agentContext,
                         users,
@@ -235,8 +213,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                         appCatalog,
                         threads,
                         parentSupervisor,
-                        sessionExtras,
-                        folders,
+                        extensions,
                         failpoint));
         this.eventLoop = new AgentEventLoop(
                 start.next(), time, viewPublisher, effectRunner::execute, state -> facts(state, now));
@@ -322,7 +299,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         }
         Optional<Session> session = sessionFrom(eventLoop.request(new NodeEvent.Stop(id, reason)));
         // The caller will not repeat a confirmed request, so it must survive a crash.
-        session.filter(Session::isJob).ifPresent(agentContext.queuedJobs()::cancel);
+        session.filter(it -> it.purpose().runsAtMostOnce()).ifPresent(agentContext.queuedJobs()::cancel);
         session.map(Session::state)
                 .filter(SessionState::isLive)
                 .ifPresent(state -> agentContext.recordStop(
@@ -424,8 +401,8 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     public void updateAccessToken(SessionId id, String token) throws IOException {
         Optional<StartupFiles> files =
                 agentContext.handleOf(id).flatMap(handle -> agentContext.capability(handle, StartupFiles.class));
-        if (files.isPresent() && files.get().hasFile(id, SessionStartup.ACCESS_TOKEN))
-            files.get().replaceFile(id, SessionStartup.ACCESS_TOKEN, token);
+        if (files.isPresent() && files.get().hasFile(id, VariablesStep.ACCESS_TOKEN))
+            files.get().replaceFile(id, VariablesStep.ACCESS_TOKEN, token);
     }
 
     @Override
@@ -463,8 +440,8 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     public Set<Path> appDirectoriesInUse() {
         return agentContext.runtimes().values().stream()
                 .map(SessionRuntime::record)
-                .filter(record -> record.endedAt().isEmpty())
-                .flatMap(record -> record.directory().stream())
+                .filter(record -> record.progress().endedAt().isEmpty())
+                .flatMap(record -> record.settings().directory().stream())
                 .map(Path::of)
                 .collect(Collectors.toSet());
     }

@@ -102,10 +102,10 @@ record AgentContext(
     /// @throws IOException if the session's credential cannot be created; the message says what to do
     List<Header> injectedHeaders(SessionRecord record) throws IOException {
         KindDriver driver = kinds.get(record.kind());
-        if (driver == null) return record.injectedHeaders();
+        if (driver == null) return record.connection().injectedHeaders();
         return driver.credential(record.served(), time.instant())
                 .map(SessionCredential::inject)
-                .orElse(record.injectedHeaders());
+                .orElse(record.connection().injectedHeaders());
     }
 
     /// Creates a cache for a caller that would otherwise call `filesOf` repeatedly.
@@ -180,6 +180,10 @@ record AgentContext(
 
     Optional<SessionRuntime> runtimeOf(SessionId id) {
         return Optional.ofNullable(runtimes.get(id));
+    }
+
+    SessionRuntime runtime(SessionId id) {
+        return runtimeOf(id).orElseThrow(() -> new IllegalStateException("no record found for session " + id));
     }
 
     Optional<SessionRecord> recordOf(SessionId id) {

@@ -54,7 +54,7 @@ final class BranchCheckouts {
     /// @param current the files that the app was last served from on this node
     BranchCheckouts(App app, SourceDirectory directory, Supplier<BranchCommits> commits, Optional<Path> current) {
         this.key = BranchCommits.key(app);
-        this.source = app.source().orElseThrow();
+        this.source = app.program().source().orElseThrow();
         this.directory = directory;
         this.commits = commits;
         previous = current.filter(this::isOfOtherSettings);
@@ -65,7 +65,7 @@ final class BranchCheckouts {
     }
 
     boolean isFor(App app) {
-        return app.source().isPresent() && key.equals(BranchCommits.key(app));
+        return app.program().source().isPresent() && key.equals(BranchCommits.key(app));
     }
 
     /// Returns the directory that new sessions use.

@@ -14,7 +14,8 @@ public record BranchCommits(Optional<String> live, Optional<String> head, long r
 
     /// Identifies an app together with the settings that determine its files.
     public static String key(App app) {
-        return app.id().value() + "/" + SourceFetcher.digest(app.source().orElseThrow());
+        return app.id().value() + "/"
+                + SourceFetcher.digest(app.program().source().orElseThrow());
     }
 
     /// Returns the commits that a node needs, starting with the more urgent commit.

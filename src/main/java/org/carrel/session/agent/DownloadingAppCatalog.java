@@ -163,7 +163,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
 
     /// Asks the app's repository for the newest commit of the app's branch.
     public String findCommit(App app) throws IOException, InterruptedException {
-        Source source = app.source().orElseThrow();
+        Source source = app.program().source().orElseThrow();
         return sourceFetcher.findCommit(
                 app, source.address(), source.branch().orElseThrow().name(), SourceFetcher.LOOKUP_TIMEOUT);
     }
@@ -192,14 +192,15 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     public Optional<String> updateError(AppId id) {
         BranchCheckouts branch = branches.get(id);
         Optional<String> error = branch != null ? branch.updateError() : Optional.ofNullable(updateErrors.get(id));
-        return error.filter(_ -> delegate.definition(id).flatMap(App::source).isPresent());
+        return error.filter(_ ->
+                delegate.definition(id).flatMap(it -> it.program().source()).isPresent());
     }
 
     @Override
     public List<Alert> activeAlerts() {
         Set<AppId> offered = delegate.entries().stream()
                 .map(Entry::app)
-                .filter(app -> app.source().isPresent())
+                .filter(app -> app.program().source().isPresent())
                 .map(App::id)
                 .collect(Collectors.toSet());
         updateErrors.keySet().retainAll(offered);
@@ -211,7 +212,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
 
     private Entry withLocalFiles(Entry entry) {
         App app = entry.app();
-        if (app.source().isEmpty()) return entry;
+        if (app.program().source().isEmpty()) return entry;
         BranchCheckouts branch = branches.get(app.id());
         if (branch != null) return branch.entry(app);
         DownloadState known = downloads.get(app.id());
@@ -224,10 +225,10 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     private boolean checkAll() {
         List<App> apps = delegate.entries().stream()
                 .map(Entry::app)
-                .filter(app -> app.source().isPresent())
+                .filter(app -> app.program().source().isPresent())
                 .toList();
         try {
-            for (App app : apps) startCheck(app, app.source().orElseThrow());
+            for (App app : apps) startCheck(app, app.program().source().orElseThrow());
         } catch (RejectedExecutionException closing) {
             return false;
         }

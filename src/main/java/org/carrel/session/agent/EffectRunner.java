@@ -14,7 +14,6 @@ import org.carrel.domain.node.NodeEffect;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
-import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.LocalProcesses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +27,7 @@ final class EffectRunner implements AutoCloseable {
     private final AgentContext agentContext;
     private final AppSamples startTimes;
     private final SessionStartup start;
+    private final ReadinessWait readiness;
     private final SessionShutdown stop;
     /// Runs short tasks. Shutdown lets these tasks finish, because their last step writes a session record.
     private final ExecutorService shortTasks = Executors.newVirtualThreadPerTaskExecutor();
@@ -37,11 +37,16 @@ final class EffectRunner implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /// @param startup creates the startup logic from the executor for its long tasks
-    EffectRunner(AgentContext agentContext, AppSamples startTimes, Function<ExecutorService, SessionStartup> startup) {
+    /// The two functions receive the executor for long tasks.
+    EffectRunner(
+            AgentContext agentContext,
+            AppSamples startTimes,
+            Function<ExecutorService, ReadinessWait> readiness,
+            Function<ExecutorService, SessionStartup> startup) {
         this.agentContext = agentContext;
         this.startTimes = startTimes;
         this.start = startup.apply(longTasks);
+        this.readiness = readiness.apply(longTasks);
         this.stop = new SessionShutdown(agentContext);
     }
 
@@ -53,7 +58,7 @@ final class EffectRunner implements AutoCloseable {
             case NodeEffect.Claim(var session, var workload) ->
                 run(longTasks, session.id(), () -> start.claim(session, workload));
             case NodeEffect.Probe(var session, var workload) ->
-                run(longTasks, session.id(), () -> start.probe(session, workload));
+                run(longTasks, session.id(), () -> readiness.probe(session, workload));
             case NodeEffect.PersistReady(var session) -> run(shortTasks, session.id(), () -> recordReady(session));
             case NodeEffect.Stop(var session, var workload, var hard) ->
                 run(longTasks, session.id(), () -> stop.stop(session, workload, hard));
@@ -98,9 +103,9 @@ final class EffectRunner implements AutoCloseable {
                 session.app(),
                 session.owner(),
                 took.toMillis());
-        if (!session.owner().is(Role.ITSELF)
-                && !session.isJob()
-                && sessionRuntime.record().warmSince().isEmpty()) startTimes.add(session.app(), took.toMillis());
+        if (session.purpose().isTypicalOfApp()
+                && sessionRuntime.record().progress().warmSince().isEmpty())
+            startTimes.add(session.app(), took.toMillis());
         if (session.state() instanceof Ready(var workload))
             agentContext.capability(workload.handle(), LocalProcesses.class).ifPresent(processes -> {
                 try {

@@ -65,6 +65,7 @@ record EngineWatcher(AgentContext agentContext, EngineWorkloads engine, Handle h
 
     Optional<TimeLimit> timeLimit() {
         return runtime.record()
+                .progress()
                 .readyAt()
                 .flatMap(ready -> engine.timeLimit(handle).map(end -> new TimeLimit(ready, end)));
     }

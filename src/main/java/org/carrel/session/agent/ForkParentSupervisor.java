@@ -232,7 +232,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     }
 
     private Optional<Instant> readyAt(Session parent) {
-        return agentContext.recordOf(parent.id()).flatMap(SessionRecord::readyAt);
+        return agentContext.recordOf(parent.id()).flatMap(it -> it.progress().readyAt());
     }
 
     /// Returns the time at which the session's process started. For a warm session, this can be long before a user

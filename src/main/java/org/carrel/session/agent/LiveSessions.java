@@ -37,7 +37,7 @@ final class LiveSessions {
     private void add(Session session) {
         onePerApp.putIfAbsent(new AppKey(session.app(), session.publishedApp()), session);
         if (!session.sharing().participants().isEmpty()) withParticipants.add(session);
-        if (session.isJob()) jobs.add(session);
+        if (!session.purpose().servesApp()) jobs.add(session);
         if (session.state() instanceof SessionState.Ready(var workload)) {
             ready.add(session);
             Handle handle = workload.handle();

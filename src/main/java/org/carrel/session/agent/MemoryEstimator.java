@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.node.Estimates;
 import org.carrel.domain.node.MeasuredUse;
-import org.carrel.domain.session.ServiceKeys;
+import org.carrel.domain.session.Job;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
-import org.carrel.domain.user.Owner.Role;
 
 /// Follows the recent peak of each session's memory, and learns from these peaks what a new session of each app will
 /// use (docs/adr/0099). This class is not thread-safe.
@@ -48,16 +48,15 @@ final class MemoryEstimator {
             at = before.at();
         }
         boolean isReady = session.state() instanceof Ready;
-        boolean isInternal = session.owner().is(Role.ITSELF);
         boolean isOpen = isReady
-                && !session.isUnclaimed()
-                && (wasVisited
-                        || session.isJob()
-                        || isInternal
-                        || session.owner().is(Role.SHARED));
+                && switch (session.purpose()) {
+                    case Purpose.Interactive _, Purpose.Replica _, Purpose.ApiProcess _ -> wasVisited;
+                    case Job _, Purpose.Shared _, Purpose.ForkParent _ -> true;
+                    case Purpose.Early _, Purpose.Warm _ -> false;
+                };
         Instant openedAt = !isOpen ? now : before == null ? session.since() : before.openedAt();
         // The parent of forked sessions is much larger than they are.
-        boolean isTypical = isReady && !session.isJob() && (!isInternal || ServiceKeys.isApiProcess(session.key()));
+        boolean isTypical = isReady && session.purpose().isTypicalOfApp();
         peaks.put(
                 session.id(),
                 new Peak(session.app(), bytes, at, openedAt, !now.isBefore(openedAt.plus(SETTLING_TIME)), isTypical));

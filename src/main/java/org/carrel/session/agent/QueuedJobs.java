@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.domain.app.App;
+import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.Guarantees;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.kind.KindDriver.Probe;
@@ -61,7 +63,7 @@ record QueuedJobs(AgentContext agentContext) {
     }
 
     boolean contains(SessionRecord record) {
-        return record.end().isEmpty()
+        return record.progress().end().isEmpty()
                 && agentContext.now().isBefore(record.since().plus(MAX_AGE))
                 && Files.exists(marker(record.id()));
     }
@@ -76,31 +78,17 @@ record QueuedJobs(AgentContext agentContext) {
 
     /// The launch replaces this record.
     private static SessionRecord initialRecord(Session job) {
-        return new SessionRecord(
-                job.id(),
-                job.key(),
-                job.kind(),
-                job.demand(),
-                Guarantees.ALL,
-                job.node(),
-                job.since(),
+        var connection = new SessionRecord.Connection(
                 new Endpoint.Unix("/dev/null"),
                 AgentContext.newSecret(),
                 List.of(),
                 new Probe.None(),
-                Optional.empty(),
-                job.job().orElseThrow().idlePolicy(),
-                App.DEFAULT_START_TIMEOUT,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                job.chosen(),
-                List.of(),
-                job.account(),
-                Optional.empty(),
                 Optional.empty());
+        var settings = new SessionRecord.AppSettings(
+                Guarantees.ALL,
+                job.job().map(Job::idlePolicy).orElse(IdlePolicy.NEVER),
+                App.DEFAULT_START_TIMEOUT,
+                Optional.empty());
+        return SessionRecord.of(job, connection, settings);
     }
 }

@@ -128,7 +128,7 @@ final class SessionAccess implements Admission {
             Optional<ShareRole> role = role(session, principal);
             List<Header> inject = new ArrayList<>(credential
                     .map(SessionCredential::inject)
-                    .orElse(sessionRuntime.record().injectedHeaders()));
+                    .orElse(sessionRuntime.record().connection().injectedHeaders()));
             role.ifPresent(it -> inject.add(new Header(KindDriver.ROLE_HEADER, it.word())));
             return new Verdict.Open(
                     new SessionRoute.Local(workload.endpoint()),

@@ -118,7 +118,7 @@ final class SessionAdoption {
         if (record != stored) agentContext.updateRecord(sessionRuntime, known -> known);
         SessionState state = recoverState(record);
         if (state.queue().isPresent()) sessionRuntime.recordQueued();
-        if (record.endedAt().isEmpty())
+        if (record.progress().endedAt().isEmpty())
             log.info(
                     "session adopted session={} app={} owner={} state={}",
                     record.id(),
@@ -130,7 +130,7 @@ final class SessionAdoption {
                         .withSharing(loadSharing(record.id()))
                         .withSleep(restoreSleep(sessionRuntime))
                         .withMemoryKill(sessionRuntime.memory().lastKill()),
-                record.startTimeout());
+                record.settings().startTimeout());
     }
 
     private Optional<Sleep> restoreSleep(SessionRuntime runtime) {
@@ -154,12 +154,12 @@ final class SessionAdoption {
     }
 
     private SessionState recoverState(SessionRecord record) {
-        if (record.endedAt().isPresent())
+        if (record.progress().endedAt().isPresent())
             return new Ended(
-                    record.end().orElse(End.Lost.because(Message.of("end.unknown", "the cause is unknown"))),
-                    record.endedAt().get());
+                    record.progress().end().orElse(End.Lost.because(Message.of("end.unknown", "the cause is unknown"))),
+                    record.progress().endedAt().get());
         Optional<Handle> handle = record.handle();
-        if (handle.isEmpty() && record.isJob())
+        if (handle.isEmpty() && record.purpose().runsAtMostOnce())
             return agentContext.queuedJobs().contains(record)
                     ? new SessionState.Reserved(now.plus(agentContext.settings().reservationTimeout()), 0)
                     : endedState(record, JOB_INTERRUPTED);
@@ -179,25 +179,32 @@ final class SessionAdoption {
                             "end.rebooted",
                             "lost: the session's process was gone after Carrel restarted; the server may"
                                     + " have rebooted")));
-        Optional<End> end = record.readyAt().isPresent()
+        Optional<End> end = record.progress().readyAt().isPresent()
                 ? agentContext.ends().afterReady(record.id(), status)
                 : agentContext.ends().beforeReady(record.id(), status);
         if (end.isPresent()) return endedState(record, end.get());
-        return runningState(record, agentContext.workload(record.id(), handle.get(), record.endpoint()), status);
+        return runningState(
+                record,
+                agentContext.workload(
+                        record.id(), handle.get(), record.connection().endpoint()),
+                status);
     }
 
     private SessionState runningState(SessionRecord record, Workload workload, WorkloadStatus status) {
-        if (record.end().isPresent())
+        if (record.progress().end().isPresent())
             return new Draining(
-                    workload, now.plus(RESUMED_STOP_TIMEOUT), record.end().get());
-        if (record.readyAt().isPresent()) return new Ready(workload);
-        Starting starting = new Starting(now.plus(record.startTimeout()), Optional.of(workload));
+                    workload,
+                    now.plus(RESUMED_STOP_TIMEOUT),
+                    record.progress().end().get());
+        if (record.progress().readyAt().isPresent()) return new Ready(workload);
+        Starting starting = new Starting(now.plus(record.settings().startTimeout()), Optional.of(workload));
         return status instanceof WorkloadStatus.Waiting(var queue) ? starting.withQueue(Optional.of(queue)) : starting;
     }
 
     private Ended endedState(SessionRecord record, End otherwise) {
         return new Ended(
-                record.end()
+                record.progress()
+                        .end()
                         .map(reason -> agentContext.suspensions().withResult(reason, record, false))
                         .orElse(otherwise),
                 now);

@@ -65,7 +65,7 @@ public final class SessionJournal {
                 String name = directory.getFileName().toString();
                 if (!SessionId.isWellFormed(name) || isEmpty(directory)) continue;
                 boolean hasEnded = read(directory.resolve(RECORD), new SessionId(name), directory)
-                        .filter(it -> it.endedAt().isPresent()
+                        .filter(it -> it.progress().endedAt().isPresent()
                                 || it.handle().filter(hasExited).isPresent())
                         .isPresent();
                 if (!hasEnded) return true;

@@ -29,21 +29,20 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.session.End;
-import org.carrel.domain.session.ServiceKeys;
+import org.carrel.domain.session.Job;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.StopEffect;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.text.Message;
-import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.launch.Launcher;
@@ -317,13 +316,13 @@ final class SessionMonitor implements AutoCloseable {
         return appCatalog
                 .find(session.key())
                 .filter(entry -> entry.problem().isEmpty())
-                .filter(entry ->
-                        new LaunchSettingsFile(agentContext, session.id()).differsFrom(entry.app(), session.chosen()))
+                .filter(entry -> new LaunchSettingsFile(agentContext, session.id())
+                        .differsFrom(entry.app(), session.spec().chosen()))
                 .isPresent();
     }
 
     private Status status(SampleTarget target) {
-        if (target.session().isJob()) return new Status(true, Optional.empty());
+        if (!target.session().purpose().servesApp()) return new Status(true, Optional.empty());
         KindDriver driver = agentContext.kinds().get(target.session().kind());
         if (driver == null) return Status.UNKNOWN;
         try {
@@ -347,7 +346,7 @@ final class SessionMonitor implements AutoCloseable {
                     "could not sample session usage session={} cause={}",
                     target.session().id(),
                     e.toString());
-            return target.onEngine().isPresent() || target.session().isJob()
+            return target.onEngine().isPresent() || !target.session().purpose().servesApp()
                     ? Optional.of(sampleWithoutUsage(target))
                     : Optional.empty();
         }
@@ -360,7 +359,8 @@ final class SessionMonitor implements AutoCloseable {
         SessionRuntime runtime = target.runtime();
         Instant now = agentContext.now();
         runtime.pauseIdleTime(nonNegative(Duration.between(lastSampledAt, now)), now);
-        Duration age = nonNegative(Duration.between(runtime.record().readyAt().orElse(now), now));
+        Duration age = nonNegative(
+                Duration.between(runtime.record().progress().readyAt().orElse(now), now));
         IdleVerdict verdict = IdleDecision.decideWithoutUsage(idlePolicy(target), age, now);
         if (verdict instanceof IdleVerdict.Stop stop)
             eventLoop.send(new NodeEvent.Stop(session.id(), End.Idle.because(reason(session, stop))));
@@ -406,7 +406,7 @@ final class SessionMonitor implements AutoCloseable {
             runtime.recordOpenPage(now);
         }
         Instant lastInput = runtime.lastInput();
-        Instant ready = runtime.record().readyAt().orElse(now);
+        Instant ready = runtime.record().progress().readyAt().orElse(now);
         Duration sinceInput = nonNegative(Duration.between(lastInput, now));
         boolean runsTerminalCommand = measurement.usage().runsTerminalCommand();
         if (IdleDecision.isBusy(measurement.working(), usageHistory.cpuPercent())
@@ -495,16 +495,17 @@ final class SessionMonitor implements AutoCloseable {
         return IdleDecision.decideForVisitor(target.runtime().wasVisited(), sincePage, idlePolicy(target), useSignals);
     }
 
-    /// Returns the idle policy that currently applies to the session's owner. If the app has been removed from the
-    /// catalog, returns the policy that applied last.
     private IdlePolicy idlePolicy(SampleTarget target) {
-        if (target.session().isJob())
-            return target.session().job().orElseThrow().idlePolicy();
-        // The app's idle policy applies only to users' sessions.
-        if (target.session().owner().is(Role.ITSELF))
-            return target.runtime().record().idle();
-        if (target.session().isUnclaimed() || target.session().owner().is(Role.SHARED)) return IdlePolicy.NEVER;
-        if (ServiceKeys.isApiProcess(target.session().key())) return IdlePolicy.NEVER;
+        return switch (target.session().purpose()) {
+            case Job job -> job.idlePolicy();
+            case Purpose.ForkParent _ -> target.runtime().record().settings().idle();
+            case Purpose.Early _, Purpose.Warm _, Purpose.Shared _, Purpose.ApiProcess _ -> IdlePolicy.NEVER;
+            case Purpose.Interactive _, Purpose.Replica _ -> ownersIdlePolicy(target);
+        };
+    }
+
+    /// If the app has been removed from the catalog, returns the policy that applied last.
+    private IdlePolicy ownersIdlePolicy(SampleTarget target) {
         appCatalog
                 .find(target.session().app())
                 .map(entry -> appCatalog

@@ -19,6 +19,7 @@ import java.util.zip.CRC32C;
 import org.carrel.base.http.Header;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.view.JobJson;
+import org.carrel.cluster.view.PurposeJson;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
@@ -32,6 +33,7 @@ import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.session.Workspace;
 import org.carrel.domain.text.Message;
@@ -105,41 +107,51 @@ final class SessionRecordFormat {
         tree.put("app", record.key().app().value());
         tree.put("name", record.key().name());
         tree.put("kind", record.kind().value());
-        tree.put("cpuMillis", record.demand().cpuMillis());
-        tree.put("memoryBytes", record.demand().memoryBytes());
+        tree.put("cpuMillis", record.spec().demand().cpuMillis());
+        tree.put("memoryBytes", record.spec().demand().memoryBytes());
         tree.put("node", record.node().value());
         tree.put("since", record.since().toString());
-        switch (record.endpoint()) {
+        switch (record.connection().endpoint()) {
             case Endpoint.Unix(var path) -> tree.put("socket", path);
             case Endpoint.Tcp(var port) -> tree.put("port", port);
         }
-        tree.put("secret", record.secret().value());
+        tree.put("secret", record.connection().secret().value());
         ArrayNode inject = tree.putArray("inject");
-        for (Header header : record.injectedHeaders())
+        for (Header header : record.connection().injectedHeaders())
             inject.addArray().add(header.name()).add(header.value());
-        switch (record.probe()) {
+        switch (record.connection().probe()) {
             case Probe.Get(var path, var from, var to) ->
                 tree.putObject("probe").put("path", path).put("from", from).put("to", to);
             case Probe.Greeting(var prefix, var bytes) ->
                 tree.putObject("greeting").put("begins", prefix).put("bytes", bytes);
             case Probe.None _ -> {}
         }
-        record.signOn().ifPresent(signOn -> {
+        record.connection().signOn().ifPresent(signOn -> {
             ObjectNode as = tree.putObject("signOn").put("account", signOn.account());
             signOn.key().ifPresent(key -> as.put("key", key));
         });
-        ObjectNode idle =
-                tree.putObject("idle").put("warning", record.idle().warning().toString());
-        record.idle().after().ifPresent(after -> idle.put("after", after.toString()));
-        record.idle().maxLife().ifPresent(maxLife -> idle.put("maxLife", maxLife.toString()));
-        if (record.idle().usual()) idle.put("usual", true);
-        if (!record.idle().terminalIdle().equals(IdlePolicy.DEFAULT_TERMINAL_IDLE))
+        ObjectNode idle = tree.putObject("idle")
+                .put("warning", record.settings().idle().warning().toString());
+        record.settings().idle().after().ifPresent(after -> idle.put("after", after.toString()));
+        record.settings().idle().maxLife().ifPresent(maxLife -> idle.put("maxLife", maxLife.toString()));
+        if (record.settings().idle().usual()) idle.put("usual", true);
+        if (!record.settings().idle().terminalIdle().equals(IdlePolicy.DEFAULT_TERMINAL_IDLE))
             idle.put(
                     "terminal",
-                    record.idle().terminalIdle().map(Duration::toString).orElse("never"));
-        if (!record.idle().sleepAfter().equals(IdlePolicy.DEFAULT_SLEEP_AFTER))
-            idle.put("sleep", record.idle().sleepAfter().map(Duration::toString).orElse("never"));
-        tree.put("startTimeout", record.startTimeout().toString());
+                    record.settings()
+                            .idle()
+                            .terminalIdle()
+                            .map(Duration::toString)
+                            .orElse("never"));
+        if (!record.settings().idle().sleepAfter().equals(IdlePolicy.DEFAULT_SLEEP_AFTER))
+            idle.put(
+                    "sleep",
+                    record.settings()
+                            .idle()
+                            .sleepAfter()
+                            .map(Duration::toString)
+                            .orElse("never"));
+        tree.put("startTimeout", record.settings().startTimeout().toString());
         record.handle().ifPresent(handle -> {
             ObjectNode fields = tree.putObject("handle")
                     .put("launcher", handle.launcher())
@@ -147,20 +159,22 @@ final class SessionRecordFormat {
                     .putObject("fields");
             handle.fields().forEach(fields::put);
         });
-        record.readyAt().ifPresent(at -> tree.put("readyAt", at.toString()));
-        record.end().ifPresent(end -> put(tree.putObject("end"), end));
-        record.endedAt().ifPresent(at -> tree.put("endedAt", at.toString()));
-        record.warmSince().ifPresent(at -> tree.put("warmSince", at.toString()));
-        record.directory().ifPresent(directory -> tree.put("directory", directory));
-        record.publishedApp().ifPresent(guid -> tree.put("publishedApp", guid));
-        record.release().ifPresent(name -> tree.put("release", name));
-        if (record.demand().gpus() > 0) tree.put("gpus", record.demand().gpus());
-        if (!record.guarantees().cpu()) tree.put("cpuByUse", true);
-        if (!record.guarantees().memory()) tree.put("memoryByUse", true);
-        if (!record.gpus().isEmpty()) record.gpus().forEach(tree.putArray("gpuNames")::add);
-        record.chosen().unopenedUntil().ifPresent(at -> tree.put("unopenedUntil", at.toString()));
-        if (record.isJob()) tree.set("job", JSON.valueToTree(JobJson.of(record.chosen())));
-        if (!record.chosen().isEmpty()) record.chosen().options().forEach(tree.putObject("chosen")::put);
+        record.progress().readyAt().ifPresent(at -> tree.put("readyAt", at.toString()));
+        record.progress().end().ifPresent(end -> put(tree.putObject("end"), end));
+        record.progress().endedAt().ifPresent(at -> tree.put("endedAt", at.toString()));
+        record.progress().warmSince().ifPresent(at -> tree.put("warmSince", at.toString()));
+        record.settings().directory().ifPresent(directory -> tree.put("directory", directory));
+        record.spec().publishedApp().ifPresent(guid -> tree.put("publishedApp", guid));
+        record.spec().release().ifPresent(name -> tree.put("release", name));
+        if (record.spec().demand().gpus() > 0)
+            tree.put("gpus", record.spec().demand().gpus());
+        if (!record.settings().guarantees().cpu()) tree.put("cpuByUse", true);
+        if (!record.settings().guarantees().memory()) tree.put("memoryByUse", true);
+        if (!record.spec().gpus().isEmpty()) record.spec().gpus().forEach(tree.putArray("gpuNames")::add);
+        PurposeJson purpose = PurposeJson.of(record.purpose());
+        if (purpose.unopenedUntil() instanceof Instant until) tree.put("unopenedUntil", until.toString());
+        if (purpose.job() != null) tree.set("job", JSON.valueToTree(purpose.job()));
+        if (!record.spec().chosen().isEmpty()) record.spec().chosen().options().forEach(tree.putObject("chosen")::put);
         return tree;
     }
 
@@ -181,46 +195,60 @@ final class SessionRecordFormat {
     }
 
     private static SessionRecord fromJson(JsonNode tree) throws IOException {
-        return new SessionRecord(
-                new SessionId(text(tree, "id")),
-                new SessionKey(Owner.parse(text(tree, "owner")), new AppId(text(tree, "app")), text(tree, "name")),
+        SessionKey key =
+                new SessionKey(Owner.parse(text(tree, "owner")), new AppId(text(tree, "app")), text(tree, "name"));
+        var spec = new SessionSpec(
+                purpose(tree).toPurpose(key),
                 new KindId(text(tree, "kind")),
                 new Resources(
                         tree.path("cpuMillis").asInt(),
                         tree.path("memoryBytes").asLong(),
                         tree.path("gpus").asInt()),
-                new Guarantees(
-                        !tree.path("cpuByUse").asBoolean(),
-                        !tree.path("memoryByUse").asBoolean()),
-                new NodeName(text(tree, "node")),
-                Instant.parse(text(tree, "since")),
+                new Selection(texts(tree.path("chosen"))),
+                strings(tree.path("gpuNames")),
+                optional(tree, "publishedApp", JsonNode::asText),
+                optional(tree, "release", JsonNode::asText));
+        var connection = new SessionRecord.Connection(
                 tree.has("socket")
                         ? new Endpoint.Unix(text(tree, "socket"))
                         : new Endpoint.Tcp(tree.path("port").asInt()),
                 new Secret(text(tree, "secret")),
                 headers(tree.path("inject")),
                 probe(tree),
-                optional(tree, "signOn", SessionRecordFormat::signOn),
+                optional(tree, "signOn", SessionRecordFormat::signOn));
+        var settings = new SessionRecord.AppSettings(
+                new Guarantees(
+                        !tree.path("cpuByUse").asBoolean(),
+                        !tree.path("memoryByUse").asBoolean()),
                 idle(tree.path("idle")),
                 Duration.parse(text(tree, "startTimeout")),
+                optional(tree, "directory", JsonNode::asText));
+        var progress = new SessionRecord.Progress(
                 optional(tree, "handle", SessionRecordFormat::handle),
                 optional(tree, "readyAt", at -> Instant.parse(at.asText())),
                 optional(tree, "end", SessionRecordFormat::end),
                 optional(tree, "endedAt", at -> Instant.parse(at.asText())),
-                optional(tree, "warmSince", at -> Instant.parse(at.asText())),
-                optional(tree, "directory", JsonNode::asText),
-                new Selection(texts(tree.path("chosen")))
-                        .withJob(optional(
-                                tree,
-                                "job",
-                                job -> Json.readOptional(job, JobJson.class)
-                                        .orElseThrow(() -> new IllegalArgumentException("unreadable job"))
-                                        .toJob()))
-                        .withUnopenedUntil(optional(tree, "unopenedUntil", at -> Instant.parse(at.asText()))),
-                strings(tree.path("gpuNames")),
+                optional(tree, "warmSince", at -> Instant.parse(at.asText())));
+        return new SessionRecord(
+                new SessionId(text(tree, "id")),
+                key,
+                spec,
+                new NodeName(text(tree, "node")),
+                Instant.parse(text(tree, "since")),
                 optional(tree, "account", account -> new AccountId(account.asText())),
-                optional(tree, "publishedApp", JsonNode::asText),
-                optional(tree, "release", JsonNode::asText));
+                connection,
+                settings,
+                progress);
+    }
+
+    private static PurposeJson purpose(JsonNode tree) {
+        Optional<Instant> until = optional(tree, "unopenedUntil", at -> Instant.parse(at.asText()));
+        Optional<JobJson> job = optional(
+                tree,
+                "job",
+                it -> Json.readOptional(it, JobJson.class)
+                        .orElseThrow(() -> new IllegalArgumentException("unreadable job")));
+        return new PurposeJson(until.orElse(null), job.orElse(null));
     }
 
     private static List<String> strings(JsonNode array) {

@@ -11,7 +11,6 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.node.NodeAnswer;
@@ -19,7 +18,9 @@ import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.JobKeys;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -52,7 +53,7 @@ record SessionReserver(
     /// See `Agent.start`.
     StartResult start(SessionKey key, RequestId requestId) throws InterruptedException {
         Optional<AppCatalog.Entry> entry = appCatalog.find(key);
-        Optional<Message> problem = findProblem(key, entry, Selection.NONE);
+        Optional<Message> problem = findProblem(key, entry, Selection.NONE, Purpose.of(key));
         if (entry.isEmpty() || problem.isPresent()) {
             // Return an existing session even if new sessions cannot start.
             Optional<Session> live = findLiveSession(key);
@@ -72,7 +73,8 @@ record SessionReserver(
         return fingerprint;
     }
 
-    private Optional<Message> findProblem(SessionKey key, Optional<AppCatalog.Entry> entry, Selection selection) {
+    private Optional<Message> findProblem(
+            SessionKey key, Optional<AppCatalog.Entry> entry, Selection selection, Purpose purpose) {
         AppId app = key.app();
         if (entry.isEmpty())
             return Optional.of(Message.of(
@@ -107,14 +109,23 @@ record SessionReserver(
                                 "on {node} {why}",
                                 agentContext.settings().node(),
                                 no)))
-                .or(() -> jobProblem(key, wanted, kind, selection))
+                .or(() -> switch (purpose) {
+                    case Job _ -> jobProblem(key, wanted, kind, selection);
+                    case Purpose.Interactive _,
+                            Purpose.Early _,
+                            Purpose.Warm _,
+                            Purpose.Shared _,
+                            Purpose.ForkParent _,
+                            Purpose.Replica _,
+                            Purpose.ApiProcess _ -> Optional.empty();
+                })
                 .or(() -> AttachedSessionRules.findProblem(key, wanted, kind, viewPublisher.current()));
     }
 
     private static Optional<Message> jobProblem(
             SessionKey key, App app, Optional<KindDriver> kind, Selection selection) {
-        if (selection.job().isEmpty()) return Optional.empty();
-        boolean isAllowed = JobKeys.isJob(key)
+
+        boolean isAllowed = JobKeys.hasJobName(key)
                 && key.owner() instanceof UserId
                 && kind.filter(it -> JobPlan.isAllowed(it, app.withSelection(selection)))
                         .isPresent();
@@ -131,16 +142,16 @@ record SessionReserver(
     /// Handles a placement request. See `Reservations`.
     Optional<NodeAnswer> answer(PlacementCall call) throws InterruptedException {
         return switch (call) {
-            case PlacementCall.Query(var ask, var selection) -> {
+            case PlacementCall.Query(var ask, var selection, var purpose) -> {
                 Optional<AppCatalog.Entry> entry = appCatalog.find(ask.key());
-                Optional<Message> problem = findProblem(ask.key(), entry, selection);
+                Optional<Message> problem = findProblem(ask.key(), entry, selection, purpose);
                 if (entry.isPresent())
                     guests.expect(ask.key().owner(), entry.get().app());
                 // Warm sessions have the default options, so they cannot serve a request for other options.
                 boolean usesDefaults = entry.filter(it ->
                                 !it.app().choices().withoutDefaults(selection).isEmpty())
                         .isEmpty();
-                NodeEvent.Query query = selection.isEarlyStart() ? ask.forEarlyStart() : ask;
+                NodeEvent.Query query = purpose instanceof Purpose.Early ? ask.forEarlyStart() : ask;
                 yield eventLoop
                         .request(
                                 entry.isPresent() && problem.isEmpty()
@@ -148,7 +159,7 @@ record SessionReserver(
                                         : query)
                         .map(answer -> answer instanceof NodeAnswer.Report report
                                 ? (usesDefaults ? report : report.withoutWarm())
-                                        .withProblem(problem.or(() -> earlyStartProblem(selection, report)))
+                                        .withProblem(problem.or(() -> earlyStartProblem(query, report)))
                                 : answer);
             }
             case PlacementCall.Reserve reserve -> reserve(reserve);
@@ -169,11 +180,9 @@ record SessionReserver(
     }
 
     /// A problem ends the placement at once, whereas a lack of capacity would make it wait.
-    private static Optional<Message> earlyStartProblem(Selection selection, NodeAnswer.Report report) {
+    private static Optional<Message> earlyStartProblem(NodeEvent.Query query, NodeAnswer.Report report) {
         boolean isNeeded = !report.hasRoom() || report.waitersAhead() > 0;
-        return selection.isEarlyStart() && isNeeded
-                ? Optional.of(Message.plain("no spare capacity"))
-                : Optional.empty();
+        return query.isEarlyStart() && isNeeded ? Optional.of(Message.plain("no spare capacity")) : Optional.empty();
     }
 
     /// If a course started the session early, makes it an ordinary session. The record is written before the first
@@ -181,7 +190,7 @@ record SessionReserver(
     /// @return false if the session is no longer ready, or if the node is too busy to decide
     boolean markOpened(SessionId id) throws InterruptedException {
         SessionRuntime runtime = agentContext.runtimes().get(id);
-        if (runtime == null || !runtime.record().chosen().isEarlyStart()) return true;
+        if (runtime == null || !runtime.record().isUnopened()) return true;
         Instant now = agentContext.now();
         runtime.recordInput(now);
         runtime.recordOpened();
@@ -190,19 +199,19 @@ record SessionReserver(
                 .flatMap(answer -> answer instanceof NodeAnswer.Current(var session) ? session : Optional.empty())
                 .filter(session -> !session.isUnopened());
         opened.ifPresent(session -> agentContext.updateRecord(
-                runtime,
-                known -> known.chosen().isEarlyStart() ? known.claimed(session).ready(now) : known));
+                runtime, known -> known.isUnopened() ? known.claimed(session).ready(now) : known));
         return opened.isPresent();
     }
 
     private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
         SessionKey key = reserve.key();
         Optional<AppCatalog.Entry> entry = appCatalog.find(key);
-        Optional<Message> problem = findProblem(key, entry, reserve.selection());
+        Optional<Message> problem = findProblem(key, entry, reserve.selection(), reserve.purpose());
         if (entry.isPresent() && problem.isEmpty()) {
             guests.expect(key.owner(), entry.get().app());
             App app = entry.get().app().withSelection(reserve.selection());
-            Optional<String> fingerprint = warmFingerprint(app);
+            Optional<String> fingerprint =
+                    reserve.purpose().mayUseWarmProcess() ? warmFingerprint(app) : Optional.empty();
             return requestSession(
                     app,
                     reserve.event(
@@ -228,7 +237,8 @@ record SessionReserver(
                 requestId.value(),
                 fingerprint,
                 newSharedSessionId(app, fingerprint),
-                users.accountOf(key.owner()));
+                users.accountOf(key.owner()),
+                Purpose.of(key));
         return requestSession(app, event)
                 .map(SessionReserver::toStartResult)
                 .orElseGet(() -> new StartResult.Impossible(BUSY));
@@ -241,12 +251,13 @@ record SessionReserver(
         if (!isReserved(job) || users.isOwnerGone(job)) return true;
         if (!homes.awaitChecked(job.key())) return false;
         Optional<AppCatalog.Entry> entry = appCatalog.find(job.key());
-        Optional<Message> problem = findProblem(job.key(), entry, job.chosen()).or(() -> homes.homeProblem(job.key()));
+        Optional<Message> problem = findProblem(job.key(), entry, job.spec().chosen(), job.purpose())
+                .or(() -> homes.homeProblem(job.key()));
         if (problem.isPresent()) {
             eventLoop.send(new NodeEvent.Stop(job.id(), new End.Failed(problem.get(), List.of())));
             return true;
         }
-        App app = entry.orElseThrow().app().withSelection(job.chosen());
+        App app = entry.orElseThrow().app().withSelection(job.spec().chosen());
         sessionApps.recordStart(job, app);
         eventLoop.send(new NodeEvent.Resumed(job.id(), agentContext.withLocalGuarantees(app)));
         return true;
@@ -264,7 +275,7 @@ record SessionReserver(
         Optional<NodeAnswer> answer = eventLoop.request(event);
         if (answer.isPresent() && answer.get() instanceof NodeAnswer.Granted(var session)) {
             sessionApps.recordStart(session, app);
-            if (session.isJob()) agentContext.queuedJobs().add(session);
+            if (session.purpose().runsAtMostOnce()) agentContext.queuedJobs().add(session);
         }
         return answer;
     }

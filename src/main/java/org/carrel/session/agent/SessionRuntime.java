@@ -108,7 +108,7 @@ final class SessionRuntime {
     boolean hasSavedEnd() {
         writeLock.lock();
         try {
-            return record.end().isPresent() && !unwritten;
+            return record.progress().end().isPresent() && !unwritten;
         } finally {
             writeLock.unlock();
         }
@@ -220,7 +220,7 @@ final class SessionRuntime {
     SessionObservation observation() {
         return new SessionObservation(
                 launched,
-                record.readyAt(),
+                record.progress().readyAt(),
                 lastUse(),
                 usage.map(it -> it.cpuNanos() / 1_000_000).orElse(0L),
                 // The ledger's price is that of RAM.
@@ -290,6 +290,6 @@ final class SessionRuntime {
     }
 
     IdlePolicy lastIdlePolicy() {
-        return lastIdlePolicy.orElseGet(() -> record().idle());
+        return lastIdlePolicy.orElseGet(() -> record().settings().idle());
     }
 }

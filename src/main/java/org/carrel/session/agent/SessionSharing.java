@@ -100,7 +100,7 @@ final class SessionSharing {
 
     /// Returns the reason why the session cannot be shared with this role, or empty if it can be shared.
     private Optional<Message> reasonNotShareable(Session session, ShareRole role) {
-        if (session.isJob()) return Optional.of(Message.of("share.job", "a job cannot be shared"));
+        if (!session.purpose().servesApp()) return Optional.of(Message.of("share.job", "a job cannot be shared"));
         if (!(session.owner() instanceof UserId))
             return Optional.of(Message.of("share.needs-user", "only sessions of signed-in users can be shared"));
         Optional<SessionRecord> record = agentContext.recordOf(session.id());

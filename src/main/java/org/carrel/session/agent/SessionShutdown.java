@@ -193,7 +193,7 @@ record SessionShutdown(AgentContext agentContext) {
 
     /// Removes the session's sockets, temporary files and stray processes, and records its end on disk.
     void clean(Session session) {
-        if (session.isJob()) agentContext.queuedJobs().cancel(session);
+        if (session.purpose().runsAtMostOnce()) agentContext.queuedJobs().cancel(session);
         SessionId id = session.id();
         Optional<SessionRuntime> sessionRuntime = agentContext.runtimeOf(id);
         Optional<SessionRecord> record = sessionRuntime.map(SessionRuntime::record);
@@ -205,7 +205,7 @@ record SessionShutdown(AgentContext agentContext) {
                     .ifPresent(collected -> keepWrittenFiles(session, at, collected));
         removeSocket(id);
         // Ended sessions are cleaned up again after a restart, but their end is recorded only once.
-        boolean isNewlyEnded = record.flatMap(SessionRecord::endedAt).isEmpty();
+        boolean isNewlyEnded = record.flatMap(it -> it.progress().endedAt()).isEmpty();
         if (isNewlyEnded && session.state() instanceof Ended(var end, var at)) {
             sessionRuntime.ifPresent(known -> agentContext.updateRecord(known, before -> before.ended(end, at)));
             log.info(
@@ -283,7 +283,8 @@ record SessionShutdown(AgentContext agentContext) {
     private void post(String path, SessionRecord record, Duration timeout) throws InterruptedException {
         Thread asking = Thread.ofVirtual().name("stop " + record.id()).start(() -> {
             try {
-                ReadinessProbe.requestStatus("POST", record.endpoint(), path, agentContext.injectedHeaders(record));
+                ReadinessProbe.requestStatus(
+                        "POST", record.connection().endpoint(), path, agentContext.injectedHeaders(record));
             } catch (IOException e) {
                 log.info(
                         "could not ask a session to shut down gracefully session={} cause={}",
@@ -330,7 +331,7 @@ record SessionShutdown(AgentContext agentContext) {
 
     /// Returns whether an engine has yet to start the app, so that nothing could react to a stop step.
     private boolean isQueued(Handle handle, SessionRecord record) {
-        return record.readyAt().isEmpty() && agentContext.inspect(handle) instanceof WorkloadStatus.Waiting;
+        return record.progress().readyAt().isEmpty() && agentContext.inspect(handle) instanceof WorkloadStatus.Waiting;
     }
 
     /// Returns the current PID of a session inside an attached server, because such a server can replace the

@@ -133,6 +133,6 @@ final class Sleeper {
     private boolean isWanted() {
         return runtime.sleeper().equals(Optional.of(this))
                 && !hasNewInput()
-                && runtime.record().end().isEmpty();
+                && runtime.record().progress().end().isEmpty();
     }
 }

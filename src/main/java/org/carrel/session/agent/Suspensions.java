@@ -23,7 +23,7 @@ record Suspensions(AgentContext agentContext) {
 
     /// Returns whether the session will try to save a workspace.
     boolean savesOnStop(SessionRecord record) {
-        return record.readyAt().isPresent() && isSuspendingKind(record.kind());
+        return record.progress().readyAt().isPresent() && isSuspendingKind(record.kind());
     }
 
     boolean isSuspendingKind(KindId kind) {

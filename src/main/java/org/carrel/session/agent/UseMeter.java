@@ -95,7 +95,8 @@ final class UseMeter implements AlertSource {
         if (control.isEmpty() && isSampleDue)
             findControl(agentContext.runtimes().values().stream()
                     .map(SessionRuntime::record)
-                    .filter(it -> it.endedAt().isEmpty() && !it.guarantees().equals(Guarantees.ALL))
+                    .filter(it -> it.progress().endedAt().isEmpty()
+                            && !it.settings().guarantees().equals(Guarantees.ALL))
                     .flatMap(it -> agentContext.launcherOf(it.id()).capability(MemoryControl.class).stream()));
         if (control.isEmpty()) return;
         boolean hasChanged = views.current().version() != measuredVersion && System.nanoTime() - pausedUntilNanos >= 0;
@@ -188,7 +189,7 @@ final class UseMeter implements AlertSource {
 
     private Estimates learn(List<Session> live, List<Reading> readings) {
         for (Reading it : readings)
-            if (!it.runtime().record().guarantees().memory())
+            if (!it.runtime().record().settings().guarantees().memory())
                 estimator.add(
                         it.session(), it.memory().totalBytes(), it.runtime().wasVisited(), agentContext.now());
         estimator.retain(live.stream().map(Session::id).collect(Collectors.toSet()));
@@ -201,7 +202,7 @@ final class UseMeter implements AlertSource {
         return new MeasuredUse(
                 session.id(),
                 session.demand(),
-                reading.runtime().record().guarantees(),
+                reading.runtime().record().settings().guarantees(),
                 reading.memory(),
                 estimator.expectedBytes(session, estimates),
                 sample == null ? 0 : (int) (sample.cpuPercent() * MILLICORES_PER_PERCENT),

@@ -20,7 +20,10 @@ record WorkloadEnds(AgentContext agentContext) {
     Optional<End> beforeReady(SessionId id, WorkloadStatus status) {
         // A short job exits before Carrel has seen it run.
         boolean hasRun = status instanceof WorkloadStatus.Exited
-                && agentContext.recordOf(id).filter(SessionRecord::isJob).isPresent();
+                && agentContext
+                        .recordOf(id)
+                        .filter(record -> !record.purpose().servesApp())
+                        .isPresent();
         return of(id, status, hasRun);
     }
 
@@ -49,8 +52,8 @@ record WorkloadEnds(AgentContext agentContext) {
     private Optional<End> timeLimit(SessionId id) {
         return agentContext
                 .recordOf(id)
-                .flatMap(record -> record.chosen()
-                        .job()
+                .flatMap(record -> record.purpose()
+                        .asJob()
                         .filter(job ->
                                 !agentContext.now().isBefore(record.since().plus(job.timeLimit()))))
                 .filter(_ -> JobPlan.reportsTimeLimit(agentContext.lastLines(id)))

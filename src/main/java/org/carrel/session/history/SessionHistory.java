@@ -19,6 +19,7 @@ import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.view.JobJson;
+import org.carrel.cluster.view.PurposeJson;
 import org.carrel.cluster.view.SessionChanges;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewFollower;
@@ -35,12 +36,12 @@ import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.Workspace;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.Owner.Role;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,11 +83,11 @@ public final class SessionHistory implements AutoCloseable {
     }
 
     public Optional<Session> findJob(SessionKey key) {
-        if (!JobKeys.isJob(key)) return Optional.empty();
+        if (!JobKeys.hasJobName(key)) return Optional.empty();
         synchronized (this) {
             read();
             return past.values().stream()
-                    .filter(it -> it.isJob() && it.key().equals(key))
+                    .filter(it -> it.job().isPresent() && it.key().equals(key))
                     .findFirst();
         }
     }
@@ -99,12 +100,9 @@ public final class SessionHistory implements AutoCloseable {
     public synchronized void addEnded(Collection<Session> sessions) {
         read();
         for (Session session : sessions)
-            if (session.state() instanceof Ended && isRecorded(session.owner()) && !past.containsKey(session.id()))
-                add(session);
-    }
-
-    private static boolean isRecorded(Owner owner) {
-        return !owner.is(Role.WARM) && !owner.is(Role.ITSELF) && !owner.is(Role.SHARED);
+            if (session.state() instanceof Ended
+                    && session.purpose().isKeptInHistory()
+                    && !past.containsKey(session.id())) add(session);
     }
 
     private void add(Session session) {
@@ -116,7 +114,7 @@ public final class SessionHistory implements AutoCloseable {
                 Files.write(file, bytes(line), StandardOpenOption.APPEND);
                 linesInFile++;
                 // Soon, only this line will show that the job has run.
-                if (session.isJob()) AtomicFile.sync(file);
+                if (session.purpose().runsAtMostOnce()) AtomicFile.sync(file);
             }
         } catch (IOException full) {
             log.warn("could not write session history session={} cause=\"{}\"", session.id(), full.toString());
@@ -224,13 +222,13 @@ public final class SessionHistory implements AutoCloseable {
                             end.status(),
                             last.stream().map(Line::truncate).toList(),
                             end.message() == null ? null : end.message().mapText(Line::truncate)),
-                    past.chosen().options(),
+                    past.spec().chosen().options(),
                     past.account().map(AccountId::value).orElse(null),
                     past.publishedApp().orElse(null),
-                    past.release().orElse(null),
+                    past.spec().release().orElse(null),
                     ended.end().workspace().orElse(null),
-                    past.chosen().unopenedUntil().orElse(null),
-                    JobJson.of(past.chosen()));
+                    PurposeJson.of(past.purpose()).unopenedUntil(),
+                    PurposeJson.of(past.purpose()).job());
         }
 
         private static String truncate(String text) {
@@ -238,22 +236,23 @@ public final class SessionHistory implements AutoCloseable {
         }
 
         Session session() {
+            SessionKey key = new SessionKey(Owner.parse(owner), new AppId(app), name);
             return new Session(
                     new SessionId(id),
-                    new SessionKey(Owner.parse(owner), new AppId(app), name),
-                    new KindId(kind),
-                    Resources.NONE,
+                    key,
+                    new SessionSpec(
+                            new PurposeJson(unopenedUntil, job).toPurpose(key),
+                            new KindId(kind),
+                            Resources.NONE,
+                            new Selection(choices == null ? Map.of() : choices),
+                            List.of(),
+                            Optional.ofNullable(publishedApp),
+                            Optional.ofNullable(release)),
                     new NodeName(node),
                     since,
                     new Ended(end.end().with(Optional.ofNullable(workspace)), ended),
                     Sharing.NONE,
-                    new Selection(choices == null ? Map.of() : choices)
-                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil))
-                            .withJob(JobJson.read(job)),
-                    List.of(),
-                    Optional.ofNullable(account).map(AccountId::new),
-                    Optional.ofNullable(publishedApp),
-                    Optional.ofNullable(release));
+                    Optional.ofNullable(account).map(AccountId::new));
         }
     }
 }

@@ -24,6 +24,7 @@ import org.carrel.domain.kind.ProxyRules.Host;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.Signal;
+import org.carrel.session.kind.KindDriver.Site;
 
 /// Runs JupyterLab, Notebook 7 or the classic notebook with the installed kernels.
 ///
@@ -314,7 +315,7 @@ public final class JupyterDriver implements KindDriver {
     /// Returns a Python expression that says whether files in the app's directory outlive the session. The download
     /// of a `source` is deleted after the next revision arrives.
     private static String isDirectoryKept(App app) {
-        if (app.source().isPresent()) return "False";
+        if (app.program().source().isPresent()) return "False";
         return app.runsInContainer() ? "is_mounted(app_directory)" : "True";
     }
 

@@ -20,6 +20,7 @@ import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Signal;
+import org.carrel.session.kind.KindDriver.Site;
 
 /// Runs an R Shiny app or an interactive R Markdown document. Each session has one R process, which listens on a Unix
 /// socket.
@@ -107,7 +108,8 @@ public final class ShinyDriver implements KindDriver {
         environment.put("CARREL_SOCKET", socket);
         environment.put("CARREL_UMASK", "007");
         environment.putAll(ShinyLink.environment(app, site));
-        Map<String, String> files = new TreeMap<>(app.resumeWindow().isPresent() ? ShinyLink.FILES : Map.of());
+        Map<String, String> files =
+                new TreeMap<>(app.timeouts().resumeWindow().isPresent() ? ShinyLink.FILES : Map.of());
         ShinyHosting.addTo(environment, files, app, site);
         String run = isDocument(app) ? RUN_DOCUMENT : RUN;
         if (app.localDirectory().isEmpty()) {

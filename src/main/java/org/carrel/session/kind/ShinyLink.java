@@ -62,7 +62,8 @@ final class ShinyLink {
     /// Returns the environment variables that let the session's pages reconnect. If the app has no `resumeWindow`,
     /// reconnection is off and the map is empty.
     static Map<String, String> environment(App app, Site site) {
-        return app.resumeWindow()
+        return app.timeouts()
+                .resumeWindow()
                 .map(window -> Map.of(
                         "CARREL_LINK",
                         site.baseDirectory(),

@@ -38,7 +38,7 @@ public final class WorkingCopy {
 
     private static String mode(App app) {
         if (app.launching().published().isPresent()) return "copy-all";
-        return app.source().isPresent() ? "fetched" : "keep-writable";
+        return app.program().source().isPresent() ? "fetched" : "keep-writable";
     }
 
     private static boolean appliesTo(App app, KindDriver driver) {

@@ -82,7 +82,13 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
 
     private static SessionRequest elsewhere(SessionRequest request) {
         return new SessionRequest(
-                request.key(), request.ticket(), request.on(), request.selection(), true, request.waits());
+                request.key(),
+                request.ticket(),
+                request.on(),
+                request.selection(),
+                true,
+                request.waits(),
+                request.purpose());
     }
 
     @Override

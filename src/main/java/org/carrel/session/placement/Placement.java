@@ -335,7 +335,7 @@ final class Placement {
 
     /// A course repeats the early start of each student's editor until there is room.
     private Level levelOf(PlacementOutcome outcome) {
-        return request.selection().isEarlyStart() && !(outcome instanceof PlacementOutcome.Placed)
+        return request.purpose().isUnclaimed() && !(outcome instanceof PlacementOutcome.Placed)
                 ? Level.DEBUG
                 : Level.INFO;
     }

@@ -92,7 +92,7 @@ public final class PlacementCallHandler {
     private NodeAnswer withoutSessionInFormerHome(NodeAnswer answer) {
         if (!(answer instanceof NodeAnswer.Report report)) return answer;
         boolean isHidden = report.existingSession()
-                .filter(it -> it.state().isLive() && !it.isJob() && homes.usesFormerHome(it.key()))
+                .filter(it -> it.state().isLive() && !it.purpose().runsAtMostOnce() && homes.usesFormerHome(it.key()))
                 .isPresent();
         return isHidden ? report.withoutExisting() : report;
     }

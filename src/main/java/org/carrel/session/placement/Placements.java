@@ -220,7 +220,8 @@ public final class Placements implements Starts, AutoCloseable {
                             + " write to the same files: open the app on that server, or quit that session first",
                     signedInNode.get()));
         Ticket ticket = new Ticket(start.key(), start.ticket());
-        PlacementRequest request = toRequest(start.key(), app, start.on().or(() -> signedInNode));
+        PlacementRequest request =
+                toRequest(start.key(), app, start.on().or(() -> signedInNode)).with(start.purpose());
         Placement fresh = new Placement(request, start.ticket().value(), nextPlacementId(), context);
         Placement placement = fresh;
         Placement known = open.get(ticket);
@@ -230,7 +231,7 @@ public final class Placements implements Starts, AutoCloseable {
         else if (open.size() >= MAX_PLACEMENTS || countOpen(start.key().owner()) >= MAX_PLACEMENTS_PER_USER)
             return new StartResult.Full(QuotaClient.OVERLOADED, RETRY);
         else {
-            Optional<StartResult> objection = request.isJob() ? checkRepeatedJob(start) : Optional.empty();
+            Optional<StartResult> objection = request.runsAtMostOnce() ? checkRepeatedJob(start) : Optional.empty();
             if (objection.isEmpty()) objection = quotaClient.check(start, app);
             if (objection.isPresent()) return objection.get();
             known = open.putIfAbsent(ticket, fresh);
@@ -249,7 +250,7 @@ public final class Placements implements Starts, AutoCloseable {
         if (start.waits())
             return new StartResult.Waiting(placementStage, STATUS_INTERVAL, estimateWait(placementStage, current));
         // Canceling would stop a job halfway if only the response was lost, and would use up the job's ticket.
-        placement.submit(request.isJob() ? new PlacementEvent.Leave() : new PlacementEvent.Cancel());
+        placement.submit(request.runsAtMostOnce() ? new PlacementEvent.Leave() : new PlacementEvent.Cancel());
         // The placement may have succeeded before it was canceled.
         if (placement.awaitResult(TIMEOUT, _ -> false) instanceof PlacementStage.Finished(var placementOutcome)
                 && placementOutcome instanceof PlacementOutcome.Placed) return toStartResult(placementOutcome);
@@ -506,16 +507,9 @@ public final class Placements implements Starts, AutoCloseable {
 
     /// @param app the app with the selected options applied
     private PlacementRequest toRequest(SessionKey key, App app, Optional<NodeName> on) {
-        return new PlacementRequest(
-                key,
-                app.demand(),
-                app.guarantees(),
-                app.needs(),
-                on,
-                homes.of(key),
-                strategy,
-                app.choices().made(),
-                app.engine());
+        PlacementRequest request =
+                PlacementRequest.of(key, app).with(homes.of(key)).with(strategy);
+        return on.map(request::on).orElse(request);
     }
 
     private PlacementReply call(NodeName to, PlacementCall call) throws IOException, InterruptedException {

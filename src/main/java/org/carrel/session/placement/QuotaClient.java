@@ -96,7 +96,7 @@ final class QuotaClient {
         List<Limit> limits = allowance.limits();
         if (spent.isPresent() || limits.isEmpty()) return spent;
         // The quota server cannot be determined until the other nodes are known. A job has already waited for them.
-        if (app.choices().made().job().isEmpty()) parts.ready().awaitMembers(start);
+        if (!start.purpose().runsAtMostOnce()) parts.ready().awaitMembers(start);
         Optional<StartResult> refusal = parts.ready().isReady()
                 ? requestPermit(start, limits)
                 : unanswered(start, Message.of("start.joining", "this server is still joining the cluster"));
@@ -192,7 +192,7 @@ final class QuotaClient {
 
     /// If unopened sessions use up a limit, stops one of them for this request. The request then only has to wait.
     private QuotaAnswer makeRoom(SessionRequest start, QuotaAnswer answer) throws InterruptedException {
-        if (start.selection().isEarlyStart()
+        if (start.purpose().isUnclaimed()
                 || !(answer instanceof QuotaAnswer.LimitReached(var limit, var used, var _, var before))) return answer;
         // Every poll and every gateway picks the same session for a place in the queue.
         Optional<Session> unopened = parts.views()

@@ -98,7 +98,8 @@ final class RefusedStarts {
                         token,
                         Optional.of(Duration.ZERO),
                         Duration.ZERO),
-                request.selection());
+                request.selection(),
+                request.purpose());
     }
 
     private void send(NodeName node, PlacementCall call) {

@@ -126,8 +126,7 @@ final class SimulatedAgent {
                 }
                 case PlacementCall.ForQuota other ->
                     throw new IllegalStateException("unexpected quota call during a placement: " + other);
-                case PlacementCall.Query(var ask, var selection) ->
-                    answer.accept(new PlacementReply.OfAgent(look(ask)));
+                case PlacementCall.Query(var ask, var _, var _) -> answer.accept(new PlacementReply.OfAgent(look(ask)));
                 case PlacementCall.Reserve reserve -> answer.accept(new PlacementReply.OfAgent(reserve(reserve)));
                 case PlacementCall.Withdraw(var withdraw) -> answer.accept(new PlacementReply.OfAgent(on(withdraw)));
             }

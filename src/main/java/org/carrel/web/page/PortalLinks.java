@@ -112,7 +112,7 @@ public record PortalLinks(
     /// same options, as far as the app still offers them.
     private String startPathWithOptions(Session past) {
         String chosen = catalog.find(past.app())
-                .map(entry -> entry.app().choices().withoutDefaults(past.chosen()))
+                .map(entry -> entry.app().choices().withoutDefaults(past.spec().chosen()))
                 .map(options -> options.toString().replace(',', '&'))
                 .orElse("");
         return startPath(past.key()) + (chosen.isEmpty() ? "" : "?" + chosen);
@@ -130,7 +130,7 @@ public record PortalLinks(
         boolean isEditor = catalog.definition(past.app())
                 .filter(app -> DeepLink.isEditor(app) && app.attachment().isEmpty())
                 .isPresent();
-        if (!isEditor || past.isJob() || !(past.owner() instanceof UserId)) return Optional.empty();
+        if (!isEditor || !past.purpose().servesApp() || !(past.owner() instanceof UserId)) return Optional.empty();
         String path = startPathWithOptions(past);
         return Optional.of(
                 signIfNeeded(path + (path.contains("?") ? "&" : "?") + DeepLink.SAFE + "=1", past.owner(), head));

@@ -110,8 +110,9 @@ record ToolbarStateBuilder(
     private Optional<MemoryGauge> memoryGauge(Session session, View view) {
         long limit = lookup.appOf(session)
                 .filter(app -> DeepLink.isEditor(app) && !app.kind().value().equals("rstudio"))
-                .filter(app -> app.choices().validationError(session.chosen()).isEmpty())
-                .map(app -> app.withSelection(session.chosen()).limits().memoryBytes())
+                .filter(app ->
+                        app.choices().validationError(session.spec().chosen()).isEmpty())
+                .map(app -> app.withSelection(session.spec().chosen()).limits().memoryBytes())
                 .orElse(0L);
         if (limit <= 0) return Optional.empty();
         return view.sample(session.id()).map(sample -> new MemoryGauge(sample.memoryBytes() * 100 / limit, limit));

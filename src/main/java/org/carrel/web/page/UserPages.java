@@ -77,7 +77,7 @@ public record UserPages(
                         responses.me(request, principal),
                         id,
                         app.title(),
-                        app.description(),
+                        app.display().description(),
                         startUrl));
     }
 }

@@ -161,13 +161,13 @@ public record AppResources(
                 app.id().value(),
                 app.kind().value(),
                 app.title(),
-                app.description(),
+                app.display().description(),
                 "/app/" + app.id(),
                 problem.isEmpty(),
                 problem.map(Message::text).orElse(null),
                 logoUrl(app.id()),
                 typicalStartTime.map(Duration::toMillis).orElse(null),
-                app.category().orElse(null),
+                app.display().category().orElse(null),
                 app.choices().offered().isEmpty()
                         ? null
                         : choices.toInfo(app, available, available.options().defaults(), _ -> Optional.empty()),

@@ -121,7 +121,7 @@ public record HistoryResources(History history, Views views, AppCatalog catalog,
     private Optional<Predicate<Session>> filter(ApiCall apiCall) {
         List<Predicate<Session>> filters = new ArrayList<>();
         if (apiCall.flag("failed")) filters.add(mapper::hasFailed);
-        if (apiCall.flag("jobs")) filters.add(Session::isJob);
+        if (apiCall.flag("jobs")) filters.add(session -> session.job().isPresent());
         if (apiCall.flag("skip-checks")) filters.add(it -> !TrialSessionKeys.isTrial(it.key()) || mapper.hasFailed(it));
         return filters.stream().reduce(Predicate::and);
     }

@@ -43,7 +43,7 @@ public record JobListResources(History history, Views views, SessionMapper mappe
     }
 
     private Answer list(ApiCall apiCall) throws InterruptedException {
-        Predicate<Session> isOwnJob = session -> session.isJob() && apiCall.owns(session);
+        Predicate<Session> isOwnJob = session -> session.job().isPresent() && apiCall.owns(session);
         HistoryQuery query = new HistoryQuery(
                 Optional.of(apiCall.caller().user()),
                 Optional.empty(),
@@ -70,8 +70,8 @@ public record JobListResources(History history, Views views, SessionMapper mappe
     private Answer get(ApiCall apiCall) throws InterruptedException {
         View view = views.current();
         Session job = find(apiCall, view)
-                .filter(it ->
-                        it.isJob() && (apiCall.owns(it) || apiCall.caller().isAdmin()))
+                .filter(it -> it.job().isPresent()
+                        && (apiCall.owns(it) || apiCall.caller().isAdmin()))
                 .orElseThrow(() -> apiCall.refuse(404, "job not found; see " + ApiProtocol.JOBS + " for your jobs"));
         // Clients poll a running job, so only the last response is worth a search on all nodes.
         List<Session> past = job.state().isLive() ? List.of() : endedWithKeyOf(job);

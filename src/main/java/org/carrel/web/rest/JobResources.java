@@ -18,9 +18,9 @@ import org.carrel.cluster.view.JobJson;
 import org.carrel.domain.DurationFormat;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
@@ -64,9 +64,10 @@ public record JobResources(
                     key(editor, ticket),
                     ticket,
                     Optional.ofNullable(body.node()).map(NodeName::new),
-                    selection.withJob(Optional.of(job(body, app.withSelection(selection), apiCall))),
+                    selection,
                     body.ticket() == null || Boolean.TRUE.equals(body.first()),
-                    Boolean.TRUE.equals(body.queue()));
+                    Boolean.TRUE.equals(body.queue()),
+                    job(body, app.withSelection(selection), apiCall));
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, String.valueOf(wrong.getMessage()));
         }

@@ -21,13 +21,13 @@ import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.View;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.LogExcerpt;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.PageError;
@@ -105,8 +105,10 @@ public record SessionMapper(
                 orNull(endOf(session).flatMap(end -> lastLines(end, session, viewer))),
                 orNull(unreachableSince),
                 orNull(successor(session, view).map(SessionId::value)),
-                session.chosen().isEmpty() ? null : session.chosen().options(),
-                session.gpus().isEmpty() ? null : session.gpus(),
+                session.spec().chosen().isEmpty()
+                        ? null
+                        : session.spec().chosen().options(),
+                session.spec().gpus().isEmpty() ? null : session.spec().gpus(),
                 session.state() instanceof SessionState.Ended ended ? ended.at() : null,
                 orNull(catalog.logReaders(session).map(LogReaders::names)),
                 orNull(session.account().flatMap(accounts::realNameOf)),

@@ -2,6 +2,7 @@ package org.carrel.web.rest;
 
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.session.StartResult;
@@ -31,9 +32,11 @@ public final class SessionRequestAudit {
                 .with("session", session.id())
                 .with("app", session.app());
         // The arguments are left out, because they may contain a password.
-        if (session.isJob())
-            entry = entry.with("job", session.job().orElseThrow().command().getFirst());
-        return session.chosen().isEmpty() ? entry : entry.with("choices", session.chosen());
+        if (session.purpose() instanceof Job job)
+            entry = entry.with("job", job.command().getFirst());
+        return session.spec().chosen().isEmpty()
+                ? entry
+                : entry.with("choices", session.spec().chosen());
     }
 
     private static Entry refusalEntry(SessionKey key, String reason) {

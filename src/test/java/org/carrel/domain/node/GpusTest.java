@@ -56,8 +56,8 @@ class GpusTest {
     void each_session_gets_exclusive_gpus_and_releases_them() {
         node.start("ada", "desk");
         node.start("ben", "desk");
-        assertThat(sessionOf("ada").gpus()).containsExactly("GPU-a");
-        assertThat(sessionOf("ben").gpus()).containsExactly("GPU-b");
+        assertThat(sessionOf("ada").spec().gpus()).containsExactly("GPU-a");
+        assertThat(sessionOf("ben").spec().gpus()).containsExactly("GPU-b");
         assertThat(node.start("cy", "desk"))
                 .isInstanceOfSatisfying(
                         NodeAnswer.Full.class,
@@ -65,7 +65,7 @@ class GpusTest {
         SessionId ada = sessionOf("ada").id();
         node.on(new NodeEvent.LaunchFailed(ada, new End.Failed(Message.plain("broken"), List.of())));
         node.start("cy", "desk");
-        assertThat(sessionOf("cy").gpus()).containsExactly("GPU-a");
+        assertThat(sessionOf("cy").spec().gpus()).containsExactly("GPU-a");
     }
 
     @Test
@@ -74,7 +74,7 @@ class GpusTest {
         node.start("ada", "desk");
         node.demand = new Resources(100, GIB);
         assertThat(node.start("ben", "desk")).isInstanceOf(NodeAnswer.Granted.class);
-        assertThat(sessionOf("ben").gpus()).isEmpty();
+        assertThat(sessionOf("ben").spec().gpus()).isEmpty();
     }
 
     @Test
@@ -98,7 +98,7 @@ class GpusTest {
         node.state = NodeState.adopting(RULES, 2, List.of(new NodeState.Adopted(found, MINUTE)), now)
                 .next();
         node.start("ben", "desk");
-        assertThat(sessionOf("ben").gpus()).containsExactly("GPU-b");
-        assertThat(sessionOf("ada").gpus()).containsExactly(own);
+        assertThat(sessionOf("ben").spec().gpus()).containsExactly("GPU-b");
+        assertThat(sessionOf("ada").spec().gpus()).containsExactly(own);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.domain.app.Selection;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,12 +55,16 @@ class UnopenedSessionsTest {
     }
 
     private NodeAnswer startEarly(int number) {
-        Selection early = Selection.NONE.withUnopenedUntil(Optional.of(node.now.plus(Duration.ofHours(1))));
+        Purpose early = new Purpose.Early(node.now.plus(Duration.ofHours(1)));
         return node.on(new NodeEvent.Start(
                 NodeStateFixture.key("s" + number, "lab"),
-                NodeStateFixture.app("lab", node.demand).withSelection(early),
+                NodeStateFixture.app("lab", node.demand),
                 NodeStateFixture.id(number),
-                "early"));
+                "early",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                early));
     }
 
     private SessionId readyEarly(int number) {

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import org.carrel.domain.app.Job;
-import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.placement.PlacementCluster.PlacementRun;
 import org.carrel.domain.placement.PlacementState.Send;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
@@ -19,10 +17,8 @@ import org.junit.jupiter.api.Test;
 class JobPlacementTest {
     private static final Duration LONG_WAIT = Duration.ofSeconds(20);
     private static final PlacementRequest JOB = PlacementRequest.of(
-            JobKeys.of(new UserId("ada"), KnownNodeFixtures.APP_ID, new byte[8]),
-            PlacementCluster.app()
-                    .withSelection(
-                            Selection.NONE.withJob(Optional.of(new Job(List.of("make"), "", Job.DEFAULT_TIME_LIMIT)))));
+                    JobKeys.of(new UserId("ada"), KnownNodeFixtures.APP_ID, new byte[8]), PlacementCluster.app())
+            .with(new Job(List.of("make"), "", Job.DEFAULT_TIME_LIMIT));
 
     private final PlacementCluster cluster = new PlacementCluster(8, 8, 8);
 

@@ -242,7 +242,7 @@ final class PlacementCluster {
                 lockServers.put(send.to(), step.next());
                 yield new PlacementReply.OfKeyLock(step.answer());
             }
-            case PlacementCall.Query(var ask, var selection) -> new PlacementReply.OfAgent(on(send.to(), ask));
+            case PlacementCall.Query(var ask, var _, var _) -> new PlacementReply.OfAgent(on(send.to(), ask));
             case PlacementCall.Reserve reserve ->
                 new PlacementReply.OfAgent(on(send.to(), reserve.event(app(), freshId(), Optional.of(FINGERPRINT))));
             case PlacementCall.Withdraw(var withdraw) -> new PlacementReply.OfAgent(on(send.to(), withdraw));

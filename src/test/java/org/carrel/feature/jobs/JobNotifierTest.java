@@ -24,10 +24,11 @@ import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.access.UserStatus;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.MailAddress;
@@ -162,16 +163,12 @@ class JobNotifierTest {
         return new Session(
                 base.id(),
                 base.key(),
-                Job.KIND,
-                base.demand(),
+                new SessionSpec(
+                        job, Job.KIND, base.demand(), Selection.NONE, List.of(), Optional.empty(), Optional.empty()),
                 base.node(),
                 clock.instant(),
                 new SessionState.Ended(end, clock.instant()),
                 base.sharing(),
-                Selection.NONE.withJob(Optional.of(job)),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -16,6 +16,7 @@ import org.carrel.base.RandomBytes;
 import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination.Cause;
 import org.carrel.domain.user.AccountId;
@@ -91,24 +92,22 @@ final class PodSessions implements AutoCloseable {
 
     /// @param account the owner, whose home is mounted, or empty for a warm session
     static Submission submission(SessionId id, App app, Optional<AccountId> account, List<String> command) {
-        var request = new EngineRequest(app, account);
+        var request = new EngineRequest(app, account, Purpose.INTERACTIVE);
         Owner user = account.<Owner>map(AccountId::originalName).orElse(new Visitor(id.value()));
         var spec = new LaunchSpec(
                 id,
                 user,
-                command,
-                app.environment(),
-                "",
+                new LaunchSpec.Program(command, app.environment(), "", FILES),
                 new Endpoint.Unix("/carrel/run/s"),
-                FILES,
                 app.limits(),
-                Optional.empty(),
-                OptionalInt.empty(),
-                app.launching().container(),
-                true,
-                Map.of(),
-                List.of(),
-                Optional.of(request));
+                new LaunchSpec.Options(
+                        Optional.empty(),
+                        OptionalInt.empty(),
+                        app.launching().container(),
+                        Map.of(),
+                        List.of(),
+                        Optional.of(request)),
+                new LaunchSpec.Storage(true, List.of()));
         return new Submission(spec, request, "/carrel", "the session's secret");
     }
 

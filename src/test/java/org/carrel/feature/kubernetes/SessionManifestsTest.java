@@ -16,6 +16,7 @@ import org.carrel.base.yaml.YamlTreeParser;
 import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.user.AccountId;
 import org.carrel.launch.EngineRequest;
 import org.carrel.launch.LaunchException;
@@ -122,7 +123,7 @@ class SessionManifestsTest {
     @Test
     void a_session_under_a_single_use_account_gets_no_home() throws Exception {
         var anonymous = PodSessions.submission(LauncherContract.newId(), sessions.app(""), Optional.empty(), List.of());
-        var request = new EngineRequest(sessions.app(""), Optional.of(new AccountId("user1~0")));
+        var request = new EngineRequest(sessions.app(""), Optional.of(new AccountId("user1~0")), Purpose.INTERACTIVE);
         var manifests = new SessionManifests(
                 sessions.settings(), "node", new Submission(anonymous.spec(), request, "/carrel", ""));
         assertThat(manifests.pod().findValues("persistentVolumeClaim")).isEmpty();

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.domain.app.Container;
-import org.carrel.domain.app.Job;
-import org.carrel.domain.app.Selection;
+import org.carrel.domain.session.Job;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,8 +80,7 @@ class JobScriptTest {
     @Test
     void a_users_job_keeps_its_undelivered_output_even_if_it_is_canceled() throws Exception {
         TestJob job = new TestJob("user1", "").running("echo result >session/.undelivered; touch ready; exec sleep 60");
-        job.app = job.app.withSelection(
-                Selection.NONE.withJob(Optional.of(new Job(List.of("fit"), "", Job.DEFAULT_TIME_LIMIT))));
+        job.purpose = new Job(List.of("fit"), "", Job.DEFAULT_TIME_LIMIT);
         Process script = start(job);
         Await.until("the job runs", () -> Files.exists(home.resolve("ready")));
         script.destroy();

@@ -16,6 +16,7 @@ import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
@@ -32,6 +33,7 @@ final class TestJob {
     final SessionId id = LauncherContract.newId();
     final UserId user;
     App app;
+    Purpose purpose = Purpose.INTERACTIVE;
     final String secret = RandomBytes.hex(32);
     String script = "exec sleep 900";
     Map<String, String> files = Map.of();
@@ -71,19 +73,17 @@ final class TestJob {
         return new LaunchSpec(
                 session,
                 user,
-                command,
-                environment,
-                "",
+                new LaunchSpec.Program(command, environment, "", files),
                 new Endpoint.Unix(directory + "/run/s"),
-                files,
                 app.limits(),
-                Optional.empty(),
-                port,
-                container,
-                false,
-                Map.of(),
-                List.of(),
-                Optional.of(new EngineRequest(app, Optional.empty())));
+                new LaunchSpec.Options(
+                        Optional.empty(),
+                        port,
+                        container,
+                        Map.of(),
+                        List.of(),
+                        Optional.of(new EngineRequest(app, Optional.empty(), purpose))),
+                new LaunchSpec.Storage(false, List.of()));
     }
 
     /// No node answers at the address, which is the loopback interface of a test cluster's compute node.
@@ -91,6 +91,6 @@ final class TestJob {
         LaunchSpec spec = spec(id, directory, List.of("/bin/sh", "-c", script));
         var credentials = new InsideCredentials(
                 "127.0.0.1", 8790, "00".repeat(32), id.value(), secret, Duration.ofMinutes(15), Duration.ZERO);
-        return new Submission(spec, spec.engine().orElseThrow(), directory, credentials.format());
+        return new Submission(spec, spec.options().engine().orElseThrow(), directory, credentials.format());
     }
 }

@@ -111,19 +111,21 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
         return new LaunchSpec(
                 spec.id(),
                 spec.user(),
-                spec.argv(),
-                spec.environment(),
-                spec.directory(),
+                new LaunchSpec.Program(
+                        spec.program().argv(),
+                        spec.program().environment(),
+                        spec.program().directory(),
+                        spec.program().files()),
                 spec.endpoint(),
-                spec.files(),
                 spec.limits(),
-                spec.account(),
-                spec.port(),
-                Optional.of(container),
-                spec.keepsFiles(),
-                labels,
-                spec.gpus(),
-                Optional.empty());
+                new LaunchSpec.Options(
+                        spec.options().account(),
+                        spec.options().port(),
+                        Optional.of(container),
+                        labels,
+                        spec.options().gpus(),
+                        Optional.empty()),
+                new LaunchSpec.Storage(spec.storage().keepsFiles(), List.of()));
     }
 
     @Test
@@ -219,11 +221,11 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
         return completed(new LaunchSpec(
                 greedy.id(),
                 greedy.user(),
-                greedy.argv(),
-                greedy.environment(),
-                greedy.directory(),
+                greedy.program().argv(),
+                greedy.program().environment(),
+                greedy.program().directory(),
                 greedy.endpoint(),
-                greedy.files(),
+                greedy.program().files(),
                 new ResourceLimits(100, 500, 32L << 20)));
     }
 

@@ -199,7 +199,7 @@ public abstract class EngineContract {
                 RandomBytes.hex(32),
                 Duration.ofMinutes(15),
                 Duration.ZERO);
-        return new Submission(spec, spec.engine().orElseThrow(), directory, credentials.format());
+        return new Submission(spec, spec.options().engine().orElseThrow(), directory, credentials.format());
     }
 
     private void reopen() throws Exception {

@@ -18,6 +18,7 @@ import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.EngineOptions;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.EngineRequest;
@@ -81,23 +82,25 @@ abstract class EngineLauncherFixture {
     }
 
     LaunchSpec spec(App app, String script, Map<String, String> environment) {
+        return spec(app, Purpose.INTERACTIVE, script, environment);
+    }
+
+    LaunchSpec spec(App app, Purpose purpose, String script, Map<String, String> environment) {
         SessionId id = LauncherContract.newId();
         return new LaunchSpec(
                 id,
                 new UserId("ada"),
-                List.of("/bin/sh", "-c", script),
-                environment,
-                "",
+                new LaunchSpec.Program(List.of("/bin/sh", "-c", script), environment, "", Map.of("token", "old")),
                 location(id).appEndpoint(),
-                Map.of("token", "old"),
                 ResourceLimits.NONE,
-                Optional.empty(),
-                OptionalInt.empty(),
-                Optional.empty(),
-                false,
-                Map.of(),
-                List.of(),
-                Optional.of(new EngineRequest(app, Optional.empty())));
+                new LaunchSpec.Options(
+                        Optional.empty(),
+                        OptionalInt.empty(),
+                        Optional.empty(),
+                        Map.of(),
+                        List.of(),
+                        Optional.of(new EngineRequest(app, Optional.empty(), purpose))),
+                new LaunchSpec.Storage(false, List.of()));
     }
 
     SessionId submit(String script) throws Exception {

@@ -16,11 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.carrel.base.AlertSource;
 import org.carrel.base.BackgroundTask;
-import org.carrel.domain.app.Job;
-import org.carrel.domain.app.Selection;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination;
@@ -106,7 +104,7 @@ class EngineLauncherTest extends EngineLauncherFixture {
     @Test
     void the_exit_status_of_a_users_job_is_not_taken_for_a_failed_start() throws Exception {
         var job = new Job(List.of("true"), "", Job.DEFAULT_TIME_LIMIT);
-        var spec = spec(APP.withSelection(Selection.NONE.withJob(Optional.of(job))), "true", Map.of());
+        var spec = spec(APP, job, "true", Map.of());
         launcher.launch(spec);
         id = spec.id();
         dialer = new NodeDialer(

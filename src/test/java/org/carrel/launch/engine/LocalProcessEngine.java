@@ -54,7 +54,7 @@ final class LocalProcessEngine implements Engine {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "job"));
         command.addAll(insideCommand(id));
         command.add("--");
-        command.addAll(spec.argv());
+        command.addAll(spec.program().argv());
         return run(id, command);
     }
 
@@ -65,7 +65,7 @@ final class LocalProcessEngine implements Engine {
                 .redirectOutput(new File(directory(id), "stderr"));
         builder.environment().keySet().retainAll(Set.of("PATH"));
         builder.environment().put("CARREL_JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().putAll(jobs.get(id).spec().environment());
+        builder.environment().putAll(jobs.get(id).spec().program().environment());
         Process process = builder.start();
         processes.put(id, process);
         return process;
@@ -124,7 +124,7 @@ final class LocalProcessEngine implements Engine {
         try {
             Files.createDirectories(Path.of(submission.directory(), "run"));
             Files.writeString(Path.of(submission.directory(), "credentials"), submission.credentials());
-            for (var file : submission.spec().files().entrySet())
+            for (var file : submission.spec().program().files().entrySet())
                 Files.writeString(Path.of(submission.directory(), file.getKey()), file.getValue());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

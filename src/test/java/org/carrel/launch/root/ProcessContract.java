@@ -85,10 +85,10 @@ abstract class ProcessContract extends LauncherContract<ProcessLauncher> {
                 spec.id(),
                 spec.user(),
                 List.of("perl", "-e", FORKING, socket),
-                spec.environment(),
-                spec.directory(),
+                spec.program().environment(),
+                spec.program().directory(),
                 spec.endpoint(),
-                spec.files(),
+                spec.program().files(),
                 spec.limits());
     }
 

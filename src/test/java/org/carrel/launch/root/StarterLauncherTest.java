@@ -390,7 +390,7 @@ class StarterLauncherTest extends ProcessContract {
         var evil = new org.carrel.launch.LaunchSpec(
                 spec.id(),
                 ADA,
-                spec.argv(),
+                spec.program().argv(),
                 java.util.Map.of("PATH", trap + ":/usr/bin:/bin", "LD_PRELOAD", "/nowhere.so"),
                 "",
                 spec.endpoint(),

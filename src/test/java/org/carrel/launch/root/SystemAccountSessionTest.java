@@ -94,7 +94,7 @@ class SystemAccountSessionTest {
                             new Endpoint.Unix(directories.socketDirectory(id) + "/s"),
                             Map.of(),
                             ResourceLimits.NONE)
-                    .withFolders(List.of(folder), command, Map.of()));
+                    .withFolders(List.of(folder)));
             Await.until("the command ends", () -> !Proc.isAlive(SessionLeader.of(handle), Proc.bootId()));
             launcher.clean(id, handle);
         }

@@ -260,19 +260,12 @@ class TwoUsersTest {
         Handle handle = launcher.launch(new LaunchSpec(
                 other,
                 ADA,
-                plan.argv(),
-                plan.environment(),
-                "",
+                new LaunchSpec.Program(plan.argv(), plan.environment(), "", Map.of()),
                 new Endpoint.Unix(path),
-                Map.of(),
                 ResourceLimits.NONE,
-                Optional.empty(),
-                plan.port(),
-                Optional.empty(),
-                false,
-                Map.of(),
-                List.of(),
-                Optional.empty()));
+                new LaunchSpec.Options(
+                        Optional.empty(), plan.port(), Optional.empty(), Map.of(), List.of(), Optional.empty()),
+                new LaunchSpec.Storage(false, List.of())));
         try {
             Await.until("the port", () -> Files.readString(launcher.log(other)).contains("port open"));
             Await.until("the relay", () -> Files.exists(Path.of(path)));

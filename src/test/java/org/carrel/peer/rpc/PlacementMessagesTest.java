@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.json.Json;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Capacity;
@@ -32,9 +31,12 @@ import org.carrel.domain.quota.LimitScope;
 import org.carrel.domain.quota.QuotaAnswer;
 import org.carrel.domain.quota.QuotaCall;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Job;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.text.Message;
@@ -51,17 +53,19 @@ class PlacementMessagesTest {
     private static final Session SESSION = new Session(
             SessionId.of(new byte[10]),
             KEY,
-            new KindId("web"),
-            new Resources(500, 1 << 30),
+            new SessionSpec(
+                    Purpose.of(KEY),
+                    new KindId("web"),
+                    new Resources(500, 1 << 30),
+                    Selection.NONE,
+                    List.of(),
+                    Optional.of("guid"),
+                    Optional.of("release-1")),
             N2,
             Instant.parse("2026-11-22T10:00:00Z"),
             new SessionState.Reserved(Instant.parse("2026-11-22T10:01:00Z"), 2),
             Sharing.NONE,
-            Selection.NONE,
-            List.of(),
-            Optional.empty(),
-            Optional.of("guid"),
-            Optional.of("release-1"));
+            Optional.empty());
 
     private static final List<Limit> LIMITS = List.of(
             new Limit(new LimitScope.OfUser(KEY.owner()), 2),
@@ -85,7 +89,8 @@ class PlacementMessagesTest {
                                 FENCING_TOKEN,
                                 Optional.empty(),
                                 Duration.ofMillis(400)),
-                        Selection.NONE),
+                        Selection.NONE,
+                        Purpose.INTERACTIVE),
                 new PlacementCall.Query(
                         new NodeEvent.Query(
                                 KEY,
@@ -95,8 +100,10 @@ class PlacementMessagesTest {
                                 FENCING_TOKEN,
                                 Optional.of(Duration.ofMillis(1234)),
                                 Duration.ofMillis(400)),
-                        LARGE),
-                new PlacementCall.Reserve(KEY, "once", FENCING_TOKEN, 9, Duration.ofMillis(77), LARGE),
+                        LARGE,
+                        Purpose.INTERACTIVE),
+                new PlacementCall.Reserve(
+                        KEY, "once", FENCING_TOKEN, 9, Duration.ofMillis(77), LARGE, Purpose.INTERACTIVE),
                 new PlacementCall.ForQuota(new QuotaCall.Acquire(
                         KEY, "once", LIMITS, true, Duration.ofMillis(1234), Duration.ofMillis(2000))),
                 new PlacementCall.ForQuota(new QuotaCall.Started(KEY, "once", SESSION.id())),
@@ -257,19 +264,19 @@ class PlacementMessagesTest {
                         look -> problem(PlacementMessages.reply(look, older)).isPresent())
                 .containsExactly(false, true);
         PlacementCall fresh = new PlacementCall.Query(
-                ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE.withFresh(true));
+                ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE.withFresh(true), Purpose.INTERACTIVE);
         assertThat(problem(PlacementMessages.reply(fresh, older))).isPresent();
         PlacementCall safe = new PlacementCall.Query(
-                ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE.withSafe(true));
+                ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE.withSafe(true), Purpose.INTERACTIVE);
         assertThat(problem(PlacementMessages.reply(safe, older))).isPresent();
         PlacementCall early = new PlacementCall.Query(
-                ((PlacementCall.Query) looks.getFirst()).query(),
-                Selection.NONE.withUnopenedUntil(Optional.of(Instant.EPOCH)));
+                ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE, new Purpose.Early(Instant.EPOCH));
         assertThat(problem(PlacementMessages.reply(early, older))).isPresent();
         assertThat(PlacementMessages.toJson(early).call()).isEqualTo(early);
         PlacementCall job = new PlacementCall.Query(
                 ((PlacementCall.Query) looks.getFirst()).query(),
-                Selection.NONE.withJob(Optional.of(new Job(List.of("make"), "thesis", Job.DEFAULT_TIME_LIMIT))));
+                Selection.NONE,
+                new Job(List.of("make"), "thesis", Job.DEFAULT_TIME_LIMIT));
         assertThat(problem(PlacementMessages.reply(job, older)).orElseThrow()).contains("without jobs");
         assertThat(PlacementMessages.toJson(job).call()).isEqualTo(job);
     }

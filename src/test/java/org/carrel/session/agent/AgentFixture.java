@@ -34,6 +34,7 @@ import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.GroupRules;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -41,6 +42,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.launch.Launcher;
+import org.carrel.session.Authors;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.StartResult;
 import org.carrel.support.FakeUsers;
@@ -70,6 +72,7 @@ public final class AgentFixture implements AutoCloseable {
     IdlePolicy idle = IdlePolicy.DEFAULT;
     GroupRules rules = GroupRules.NONE;
     SessionExtras extras = SessionExtras.NONE;
+    List<LaunchStep> steps = List.of();
     Launcher launcher;
 
     public AgentFixture(Path root) throws IOException {
@@ -114,7 +117,7 @@ public final class AgentFixture implements AutoCloseable {
                         Map.of(),
                         plain.demand(),
                         audience,
-                        plain.idle(),
+                        plain.timeouts().idle(),
                         plain.startTimeout())
                 .asService(service);
         apps.put(app.id(), new AppCatalog.Entry(app, Optional.empty()));
@@ -146,8 +149,7 @@ public final class AgentFixture implements AutoCloseable {
                 List.of(launcher),
                 List.of(kind),
                 time,
-                extras,
-                SessionFolders.NONE,
+                new LaunchExtensions(extras, Authors.NONE, steps),
                 users.statuses,
                 failpoint);
     }
@@ -198,7 +200,8 @@ public final class AgentFixture implements AutoCloseable {
                 new FencingToken(1, new NodeName("n1"), 1),
                 epoch,
                 Duration.ZERO,
-                Selection.NONE));
+                Selection.NONE,
+                Purpose.INTERACTIVE));
         if (reply instanceof PlacementReply.OfAgent(NodeAnswer.Granted(var session))) return session;
         throw new AssertionError("not granted: " + reply);
     }

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,7 +15,6 @@ import org.carrel.base.http.RequestId;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
-import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
@@ -25,7 +23,9 @@ import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.JobKeys;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
@@ -43,8 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AgentJobsTest {
     private static final SessionKey KEY = JobKeys.of(new UserId("ada"), new AppId("desk"), new byte[8]);
-    private static final Selection JOB =
-            Selection.NONE.withJob(Optional.of(new Job(List.of("make"), "", Job.DEFAULT_TIME_LIMIT)));
+    private static final Job JOB = new Job(List.of("make"), "", Job.DEFAULT_TIME_LIMIT);
 
     private AgentFixture bench;
 
@@ -141,7 +140,7 @@ class AgentJobsTest {
 
         try (Agent agent = bench.open()) {
             agent.resumeJobs(Homes.SHARED);
-            assertThat(AgentFixture.await(agent, job, "ready").job()).isEqualTo(JOB.job());
+            assertThat(AgentFixture.await(agent, job, "ready").job()).contains(JOB);
             assertThat(bench.machine.launchOrder).containsOnlyOnce(job);
         }
     }
@@ -233,10 +232,10 @@ class AgentJobsTest {
     @Test
     void an_editor_whose_name_looks_like_that_of_a_job_can_start_again() throws Exception {
         try (Agent agent = bench.open()) {
-            SessionId editor = ((NodeAnswer.Granted) reserve(agent, Selection.NONE))
+            SessionId editor = ((NodeAnswer.Granted) reserve(agent, Purpose.INTERACTIVE))
                     .session()
                     .id();
-            assertThat(AgentFixture.await(agent, editor, "ready").isJob()).isFalse();
+            assertThat(AgentFixture.await(agent, editor, "ready").purpose()).isEqualTo(Purpose.INTERACTIVE);
             agent.stop(editor, new End.Stopped("ada"));
             endOf(agent, editor);
 
@@ -258,6 +257,7 @@ class AgentJobsTest {
     private boolean isRecordedAsReady(SessionId id) {
         try {
             return SessionRecordFormat.read(Files.readAllBytes(bench.state.resolve("journal/" + id + "/record")))
+                    .progress()
                     .readyAt()
                     .isPresent();
         } catch (IOException notWrittenYet) {
@@ -269,9 +269,10 @@ class AgentJobsTest {
         return ((NodeAnswer.Granted) reserve(agent, JOB)).session().id();
     }
 
-    private static NodeAnswer reserve(Agent agent, Selection selection) throws Exception {
+    private static NodeAnswer reserve(Agent agent, Purpose purpose) throws Exception {
         FencingToken token = new FencingToken(1, new NodeName("n1"), 1);
-        return agent.answer(new PlacementCall.Reserve(KEY, "ticket", token, agent.epoch(), Duration.ZERO, selection))
+        return agent.answer(new PlacementCall.Reserve(
+                        KEY, "ticket", token, agent.epoch(), Duration.ZERO, Selection.NONE, purpose))
                 .orElseThrow();
     }
 

@@ -84,8 +84,8 @@ class AgentTest {
             Session session = bench.startAndAwaitReady(agent, "ada", "dressed");
             assertThat(bench.machine.processes.values())
                     .singleElement()
-                    .satisfies(work -> assertThat(work.spec.labels()).containsEntry("old/is", "yes"))
-                    .satisfies(work -> assertThat(work.spec.environment())
+                    .satisfies(work -> assertThat(work.spec.options().labels()).containsEntry("old/is", "yes"))
+                    .satisfies(work -> assertThat(work.spec.program().environment())
                             .containsEntry("OLD_USER", "ada")
                             .containsEntry("OLD_PATH", "/s/" + session.id())
                             .containsEntry("OLD_APP", "said by the app"));
@@ -98,8 +98,9 @@ class AgentTest {
         try (Agent agent = bench.open()) {
             SessionId own = bench.startAndAwaitReady(agent, "ada", "desk").id();
             Path file = bench.machine.directory(own).resolve("access-token");
-            assertThat(bench.machine.of(own).orElseThrow().spec.files()).containsEntry("access-token", "");
-            assertThat(bench.machine.of(own).orElseThrow().spec.environment())
+            assertThat(bench.machine.of(own).orElseThrow().spec.program().files())
+                    .containsEntry("access-token", "");
+            assertThat(bench.machine.of(own).orElseThrow().spec.program().environment())
                     .containsEntry("CARREL_OIDC_ACCESS_TOKEN_FILE", file.toString());
             Files.writeString(file, "");
             agent.updateAccessToken(own, "t1");
@@ -107,7 +108,8 @@ class AgentTest {
 
             bench.kind.account = Optional.of(Role.ITSELF.of("desk"));
             SessionId forked = bench.startAndAwaitReady(agent, "ben", "desk").id();
-            assertThat(bench.machine.of(forked).orElseThrow().spec.files()).doesNotContainKey("access-token");
+            assertThat(bench.machine.of(forked).orElseThrow().spec.program().files())
+                    .doesNotContainKey("access-token");
             agent.updateAccessToken(forked, "t2");
             assertThat(bench.machine.directory(forked).resolve("access-token")).doesNotExist();
         }
@@ -150,17 +152,22 @@ class AgentTest {
         Session before;
         try (Agent agent = bench.open()) {
             before = bench.startAndAwaitReady(agent, "ada", "sized");
-            assertThat(before.gpus()).containsExactly("0");
-            assertThat(before.chosen()).hasToString("size=small");
-            assertThat(bench.machine.of(before.id()).orElseThrow().spec.environment())
+            assertThat(before.spec().gpus()).containsExactly("0");
+            assertThat(before.spec().chosen()).hasToString("size=small");
+            assertThat(bench.machine
+                            .of(before.id())
+                            .orElseThrow()
+                            .spec
+                            .program()
+                            .environment())
                     .containsEntry("CUDA_VISIBLE_DEVICES", "0")
                     .containsEntry("CUDA_DEVICE_ORDER", "PCI_BUS_ID")
                     .containsEntry("CARREL_CHOICE_SIZE", "small");
         }
         try (Agent agent = bench.open()) {
             assertThat(agent.current().session(before.id()).orElseThrow())
-                    .extracting(Session::gpus, Session::chosen, Session::demand)
-                    .containsExactly(before.gpus(), before.chosen(), before.demand());
+                    .extracting(it -> it.spec().gpus(), it -> it.spec().chosen(), Session::demand)
+                    .containsExactly(before.spec().gpus(), before.spec().chosen(), before.demand());
         }
     }
 
@@ -177,7 +184,7 @@ class AgentTest {
                         Optional.empty()));
         try (Agent agent = bench.open()) {
             SessionId boxed = bench.startAndAwaitReady(agent, "ada", "boxed").id();
-            assertThat(bench.machine.of(boxed).orElseThrow().spec.environment())
+            assertThat(bench.machine.of(boxed).orElseThrow().spec.program().environment())
                     .containsEntry("NVIDIA_VISIBLE_DEVICES", "0")
                     .doesNotContainKey("CUDA_VISIBLE_DEVICES");
         }

@@ -60,7 +60,7 @@ final class FakeEngineLauncher implements Launcher, EngineWorkloads {
 
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException {
-        if (spec.argv().contains("unlaunchable")) throw new LaunchException("the quota is full");
+        if (spec.program().argv().contains("unlaunchable")) throw new LaunchException("the quota is full");
         specs.put(spec.id(), spec);
         statuses.put(spec.id(), new WorkloadStatus.Waiting(QUEUE));
         return handleOf(spec.id());

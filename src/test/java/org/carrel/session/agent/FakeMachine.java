@@ -73,7 +73,7 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
         }
 
         String behavior() {
-            return spec.argv().getFirst();
+            return spec.program().argv().getFirst();
         }
 
         boolean isAlive() {
@@ -136,17 +136,18 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
     @Override
     public Handle launch(LaunchSpec spec) throws LaunchException {
         launches.incrementAndGet();
-        if (spec.argv().getFirst().equals("unlaunchable")) throw new LaunchException("there is no such program");
+        if (spec.program().argv().getFirst().equals("unlaunchable"))
+            throw new LaunchException("there is no such program");
         FakeProcess work = new FakeProcess(spec.id(), spec, pids.incrementAndGet());
         try {
             Files.createDirectories(directory(spec.id()));
-            print(spec.id(), "hello from " + spec.argv());
+            print(spec.id(), "hello from " + spec.program().argv());
             switch (work.behavior()) {
                 case "deaf" -> {}
                 case "exits" -> {
                     print(spec.id(), "Error: no such package");
                     work.end = Optional.of(new WorkloadStatus.Exited(
-                            Integer.parseInt(spec.argv().get(1))));
+                            Integer.parseInt(spec.program().argv().get(1))));
                 }
                 default -> listen(work);
             }

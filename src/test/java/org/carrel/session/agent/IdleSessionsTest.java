@@ -185,6 +185,7 @@ class IdleSessionsTest {
         Await.until(
                 "its start is written down",
                 () -> SessionRecordFormat.read(Files.readAllBytes(record))
+                        .progress()
                         .readyAt()
                         .isPresent());
     }

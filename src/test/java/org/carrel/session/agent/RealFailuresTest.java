@@ -24,6 +24,7 @@ import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.session.StartResult;
 import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.KindDriver.Site;
 import org.carrel.session.kind.ShinyDriver;
 import org.carrel.session.kind.StateFiles;
 import org.carrel.session.kind.WebDriver;
@@ -310,6 +311,7 @@ class RealFailuresTest {
                 Await.until(
                         "its end is written",
                         () -> SessionRecordFormat.read(Files.readAllBytes(record))
+                                .progress()
                                 .endedAt()
                                 .isPresent());
             }

@@ -37,7 +37,7 @@ class RemoteLauncherTest {
                         fixture.startAndAwaitReady(agent, "ada", "editor").id();
                 LaunchSpec spec = remote.launched().get();
                 assertThat(spec.endpoint()).isEqualTo(APP_ENDPOINT);
-                assertThat(spec.environment())
+                assertThat(spec.program().environment())
                         .containsEntry("CARREL_OIDC_ACCESS_TOKEN_FILE", "/elsewhere/access-token");
                 assertThat(agent.log(id, 10)).containsExactly("remote output");
 
@@ -72,7 +72,7 @@ class RemoteLauncherTest {
             return machine.launch(new LaunchSpec(
                     spec.id(),
                     spec.user(),
-                    spec.argv(),
+                    spec.program().argv(),
                     Map.of(),
                     "",
                     machine.socket(spec.id()),

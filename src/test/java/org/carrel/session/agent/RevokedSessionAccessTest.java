@@ -336,8 +336,8 @@ class RevokedSessionAccessTest {
                 unbound.state());
         Files.write(
                 file,
-                SessionRecordFormat.write(
-                        record.claimed(unbound).ready(record.readyAt().orElseThrow())));
+                SessionRecordFormat.write(record.claimed(unbound)
+                        .ready(record.progress().readyAt().orElseThrow())));
         assertThat(SessionRecordFormat.read(Files.readAllBytes(file)).account()).isEmpty();
     }
 
@@ -391,13 +391,13 @@ class RevokedSessionAccessTest {
                 app.id(),
                 app.kind(),
                 app.title(),
-                app.description(),
+                app.display().description(),
                 app.directory(),
                 app.command(),
                 app.environment(),
                 app.demand(),
                 audience,
-                app.idle(),
+                app.timeouts().idle(),
                 app.startTimeout());
         bench.apps.put(app.id(), new AppCatalog.Entry(changed.withLaunching(launching), Optional.empty()));
     }

@@ -375,7 +375,10 @@ class SessionAdoptionTest {
 
     private static boolean recordsEnd(Path record) {
         try {
-            return SessionRecordFormat.read(Files.readAllBytes(record)).end().isPresent();
+            return SessionRecordFormat.read(Files.readAllBytes(record))
+                    .progress()
+                    .end()
+                    .isPresent();
         } catch (IOException e) {
             return false;
         }

@@ -202,13 +202,13 @@ class SessionSharingTest {
                     app.id(),
                     app.kind(),
                     app.title(),
-                    app.description(),
+                    app.display().description(),
                     app.directory(),
                     app.command(),
                     app.environment(),
                     app.demand(),
                     Audience.EVERYBODY.with(rules),
-                    app.idle(),
+                    app.timeouts().idle(),
                     app.startTimeout());
             return new AppCatalog.Entry(ruled, Optional.empty());
         });

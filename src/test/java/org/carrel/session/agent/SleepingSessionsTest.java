@@ -21,6 +21,7 @@ import org.carrel.domain.machine.SwapSpace;
 import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.placement.PlacementCall;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
@@ -198,11 +199,10 @@ class SleepingSessionsTest {
 
     @Test
     void an_editor_that_started_early_with_old_settings_is_outdated_when_it_is_opened() throws Exception {
-        Selection early = Selection.NONE.withUnopenedUntil(
-                Optional.of(bench.time.instant().plusSeconds(3600)));
+        Purpose early = new Purpose.Early(bench.time.instant().plusSeconds(3600));
         FencingToken token = new FencingToken(1, new NodeName("n1"), 1);
         var reserve = new PlacementCall.Reserve(
-                AgentFixture.key("ada", "desk"), "early", token, agent.epoch(), Duration.ZERO, early);
+                AgentFixture.key("ada", "desk"), "early", token, agent.epoch(), Duration.ZERO, Selection.NONE, early);
         SessionId id = ((NodeAnswer.Granted) agent.answer(reserve).orElseThrow())
                 .session()
                 .id();

@@ -24,6 +24,7 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.placement.PlacementCall;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.StartResult;
@@ -187,11 +188,11 @@ class UseMeterTest {
     @Test
     void only_a_session_under_the_cap_gets_its_drivers_variables_for_sleep() throws Exception {
         fixture.kind.environmentForSleep = Map.of("GRACE", "week");
-        assertThat(fixture.machine.of(start("ada")).orElseThrow().spec.environment())
+        assertThat(fixture.machine.of(start("ada")).orElseThrow().spec.program().environment())
                 .containsEntry("GRACE", "week");
         fixture.capacity = new Capacity(new Resources(1000, 800 * MIB), 3, 2);
         restart();
-        assertThat(fixture.machine.of(start("ben")).orElseThrow().spec.environment())
+        assertThat(fixture.machine.of(start("ben")).orElseThrow().spec.program().environment())
                 .doesNotContainKey("GRACE");
     }
 
@@ -226,7 +227,7 @@ class UseMeterTest {
                 new FencingToken(1, new NodeName("n1"), 1),
                 Optional.of(Duration.ZERO),
                 Duration.ofSeconds(10));
-        agent.answer(new PlacementCall.Query(query, Selection.NONE));
+        agent.answer(new PlacementCall.Query(query, Selection.NONE, Purpose.INTERACTIVE));
         AgentFixture.await(agent, _ -> facts().committed().memoryBytes() <= 50 * MIB);
     }
 

@@ -35,14 +35,20 @@ import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Job;
+import org.carrel.domain.session.JobKeys;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.domain.user.UserId;
+import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher.WorkloadStatus;
-import org.carrel.session.SessionExtras;
 import org.carrel.session.StartResult;
+import org.carrel.session.kind.KindDriver.Site;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,12 +118,33 @@ class WarmSessionSupervisorTest {
     }
 
     @Test
+    void a_job_does_not_claim_a_warm_session() throws Exception {
+        try (Agent agent = open(AgentContext.Failpoint.NONE)) {
+            var warm = awaitWarm(agent, 2);
+            SessionKey key = JobKeys.of(new UserId("ada"), new AppId("desk"), new byte[8]);
+            FencingToken token = new FencingToken(1, new NodeName("n1"), 1);
+            Job job = new Job(List.of("make"), "", Job.DEFAULT_TIME_LIMIT);
+            var reserve =
+                    new PlacementCall.Reserve(key, "job", token, agent.epoch(), Duration.ZERO, Selection.NONE, job);
+            var granted = (NodeAnswer.Granted) agent.answer(reserve).orElseThrow();
+            assertThat(warm).doesNotContain(granted.session().id());
+        }
+    }
+
+    @Test
     void a_warm_session_gets_no_personal_secrets_even_when_it_is_claimed() throws Exception {
         Set<SessionId> receivers = ConcurrentHashMap.newKeySet();
-        SessionExtras none = SessionExtras.NONE;
-        bench.extras = none.with(none.authors(), none.observer(), none.secrets(), (session, _) -> {
-            receivers.add(session.id());
-            return Map.of();
+        bench.steps = List.of(new LaunchStep() {
+            @Override
+            public Stage stage() {
+                return Stage.SECRETS;
+            }
+
+            @Override
+            public LaunchSpec complete(Launch launch, Site site, LaunchSpec spec) {
+                if (launch.runsAsOwner()) receivers.add(spec.id());
+                return spec;
+            }
         });
         bench.app("cold", "answers");
         try (Agent agent = open(AgentContext.Failpoint.NONE)) {
@@ -174,7 +201,7 @@ class WarmSessionSupervisorTest {
                 new FencingToken(1, new NodeName("n9"), 1),
                 Optional.empty(),
                 Duration.ofSeconds(1));
-        return agent.answer(new PlacementCall.Query(ask, Selection.parse(selection)))
+        return agent.answer(new PlacementCall.Query(ask, Selection.parse(selection), Purpose.INTERACTIVE))
                                 .orElseThrow()
                         instanceof NodeAnswer.Report report
                 && report.warm();

@@ -19,9 +19,11 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.text.Message;
@@ -62,17 +64,19 @@ class SessionHistoryTest {
                 new Session(
                         session,
                         new SessionKey(owner, new AppId("faithful"), "default"),
-                        new KindId("shiny"),
-                        new Resources(100, 1L << 20),
+                        new SessionSpec(
+                                Purpose.of(new SessionKey(owner, new AppId("faithful"), "default")),
+                                new KindId("shiny"),
+                                new Resources(100, 1L << 20),
+                                Selection.parse("size=large"),
+                                List.of(),
+                                Optional.of("guid"),
+                                Optional.of("release-1")),
                         new NodeName("n1"),
                         STARTED,
                         new SessionState.Ended(how, now),
                         Sharing.NONE,
-                        Selection.parse("size=large"),
-                        List.of(),
-                        Optional.empty(),
-                        Optional.of("guid"),
-                        Optional.of("release-1")));
+                        Optional.empty()));
         views.publish(new View(++version, Map.copyOf(present), Map.of(), List.of()));
         return session;
     }
@@ -95,7 +99,7 @@ class SessionHistoryTest {
             assertThat(history.find(ALL)).extracting(Session::id).containsExactly(second, first);
             Session past = history.find(query(Optional.of(new UserId("ben")))).getFirst();
             assertThat(past.state()).isEqualTo(new SessionState.Ended(new End.Exited(1, List.of("Error: boom")), now));
-            assertThat(past.chosen()).hasToString("size=large");
+            assertThat(past.spec().chosen()).hasToString("size=large");
             assertThat(((SessionState.Ended) history.find(ALL).getLast().state())
                             .end()
                             .message()

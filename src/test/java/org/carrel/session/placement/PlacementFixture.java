@@ -151,7 +151,7 @@ final class PlacementFixture implements AutoCloseable {
 
         private synchronized NodeAnswer decide(PlacementCall call) {
             return switch (call) {
-                case PlacementCall.Query(var ask, var selection) ->
+                case PlacementCall.Query(var ask, var _, var _) ->
                     ((NodeAnswer.Report) on(ask)).withProblem(problem.map(Message::plain));
                 case PlacementCall.Reserve reserve -> on(reserve.event(APP, freshId(), Optional.empty()));
                 case PlacementCall.Withdraw(var withdraw) -> on(withdraw);

@@ -36,6 +36,7 @@ import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.placement.ServiceScaling;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.session.SessionRequest;
@@ -542,11 +543,17 @@ class PlacementsTest {
         logger.setLevel(Level.INFO);
         try (PlacementFixture lab = new PlacementFixture(1)) {
             lab.node(1).problem = Optional.of("no spare capacity");
-            Selection early = Selection.NONE.withUnopenedUntil(Optional.of(PlacementFixture.WEEK_ENDS));
+            Purpose early = new Purpose.Early(PlacementFixture.WEEK_ENDS);
             lab.node(1)
                     .placements
                     .start(new SessionRequest(
-                            PlacementFixture.key("early"), new RequestId("a"), Optional.empty(), early, false, false));
+                            PlacementFixture.key("early"),
+                            new RequestId("a"),
+                            Optional.empty(),
+                            Selection.NONE,
+                            false,
+                            false,
+                            early));
             lab.node(1).placements.start(immediateRequest("ordinary", "b"));
             assertThat(lines).anyMatch(it -> it.contains("user=ordinary")).noneMatch(it -> it.contains("user=early"));
         } finally {

@@ -644,7 +644,8 @@ class ShinyProxyImporterTest {
                         .catalog()
                         .apps())
                 .extracting(app -> app.id() + " "
-                        + app.launching().container().orElseThrow().image() + " " + app.description())
+                        + app.launching().container().orElseThrow().image() + " "
+                        + app.display().description())
                 .containsExactly(
                         "levels lake/levels All about lakes",
                         "birds lake/levels All about lakes",

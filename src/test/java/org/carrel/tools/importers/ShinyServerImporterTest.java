@@ -97,7 +97,7 @@ class ShinyServerImporterTest {
         assertThat(apps.get("a").startTimeout()).isEqualTo(Duration.ofMinutes(5));
         assertThat(apps.get("b").launching().seats()).isEqualTo(5);
         assertThat(apps.get("b").audience().visitors()).contains(new Visitors(35));
-        assertThat(apps.get("b").resumeWindow()).isEmpty();
+        assertThat(apps.get("b").timeouts().resumeWindow()).isEmpty();
         assertThat(apps.get("d").directory()).contains(site + "/a");
         assertThat(apps.get("d").startTimeout()).isEqualTo(Duration.ofMinutes(1));
         assertThat(apps.get("d").audience().embedding().sites()).isEqualTo(List.of("https://www.example.org"));

@@ -23,9 +23,11 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.text.Message;
@@ -277,14 +279,19 @@ class HandOverTest {
         fixture.pastSessions.add(new Session(
                 old,
                 new SessionKey(session.owner(), new AppId("desk"), "second"),
-                session.kind(),
-                session.demand(),
+                new SessionSpec(
+                        Purpose.of(new SessionKey(session.owner(), new AppId("desk"), "second")),
+                        session.kind(),
+                        session.demand(),
+                        Selection.parse("colour=red,size=large"),
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty()),
                 session.node(),
                 session.since(),
                 new SessionState.Ended(End.Idle.because(Message.plain("nobody has used it for 2 h")), session.since()),
                 Sharing.NONE,
-                Selection.parse("colour=red,size=large"),
-                List.of()));
+                Optional.empty()));
         assertThat(text(ada.visit("http://" + old + ".localhost:8080/")))
                 .contains("\"startUrl\":\"/app/desk/second?size=large\"");
     }

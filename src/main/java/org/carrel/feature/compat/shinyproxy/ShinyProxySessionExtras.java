@@ -39,7 +39,8 @@ public record ShinyProxySessionExtras(Function<Owner, Set<String>> groups) imple
         labels.put(LABEL_PREFIX + "instance", session.node().value());
         String name = session.key().name();
         labels.put(LABEL_PREFIX + "app-instance", name.equals(SessionKey.DEFAULT_NAME) ? DEFAULT_INSTANCE : name);
-        app.idle()
+        app.timeouts()
+                .idle()
                 .maxLife()
                 .ifPresent(life ->
                         labels.put(LABEL_PREFIX + "max-lifetime", Long.toString(Math.max(1, life.toMinutes()))));

@@ -93,7 +93,8 @@ public record ClassViewResources(ClassView classView, Starts starts, Sessions se
                         Message.of("class.disabled", "the student's account is disabled; contact an administrator")));
         App app = classView.rosters().catalog().definition(session.app()).orElseThrow();
         try {
-            return starts.choices().select(student.principal(), app, session.chosen());
+            return starts.choices()
+                    .select(student.principal(), app, session.spec().chosen());
         } catch (IllegalArgumentException _) {
             throw call.refuse(
                     409,

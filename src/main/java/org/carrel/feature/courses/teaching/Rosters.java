@@ -155,8 +155,7 @@ public record Rosters(
     /// Returns whether the session runs one of the course's apps for one of its students.
     boolean includes(Course course, Session session) {
         return session.owner() instanceof UserId user
-                && !session.isUnopened()
-                && !session.isJob()
+                && session.purpose().isAttended()
                 && session.publishedApp().isEmpty()
                 && appsOf(course).stream().anyMatch(app -> app.id().equals(session.app()))
                 && session.account()

@@ -29,7 +29,7 @@ record ReadyProcesses(long viewVersion, String liveRelease, List<List<Session>> 
 
     private static int rank(Session process, View view, String liveRelease) {
         return (view.mayBeUnreachable(process.node()) ? 2 : 0)
-                + (process.release().equals(Optional.of(liveRelease)) ? 0 : 1);
+                + (process.spec().release().equals(Optional.of(liveRelease)) ? 0 : 1);
     }
 
     boolean isFor(View view, String release) {

@@ -25,7 +25,6 @@ import org.carrel.feature.publishing.service.ItemRights;
 import org.carrel.feature.publishing.service.JobEnvironment;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.PublishedCatalog;
-import org.carrel.session.PublishedSecrets;
 
 /// Adds Carrel's variables to those that an item's owners have set. The owners' values always win.
 /// @param zones returns the time zone of an item's schedule
@@ -37,11 +36,11 @@ public record ContentEnvironment(
         IssuedKeys keys,
         Function<String, Optional<String>> zones,
         Future<String> server)
-        implements JobEnvironment, PublishedSecrets {
+        implements JobEnvironment {
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(1);
     private static final Path ZONE_FILES = Path.of("/usr/share/zoneinfo");
 
-    @Override
+    /// Returns the private variables of a new session. This method may block for a few seconds.
     public Map<String, SecretValue> of(Session session, Published app) throws IOException, InterruptedException {
         Optional<AppVersion> version = catalog.versionThatRunsCode(session.key(), app);
         if (version.isEmpty()) return app.secrets();

@@ -334,7 +334,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         boolean followsLink = app.history()
                 .built()
                 .anyMatch(it -> it.requirements().canRunAgain()
-                        && it.release().map(Release::name).equals(session.release()));
+                        && it.release().map(Release::name).equals(session.spec().release()));
         return followsLink
                 && !outputs.apply(app).isEmpty()
                 && versionOf(session)
@@ -436,7 +436,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
 
     @Override
     public Optional<SessionVersion> versionOf(Session session) {
-        return session.release()
+        return session.spec()
+                .release()
                 .filter(_ -> !TrialSessionKeys.isTrial(session.key()))
                 .flatMap(release -> appOf(session)
                         .map(app -> outputOf(app, session.key())

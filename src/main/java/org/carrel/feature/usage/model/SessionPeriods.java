@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.carrel.domain.quota.Prices;
+import org.carrel.domain.session.Job;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.session.SessionState;
@@ -205,10 +207,10 @@ public final class SessionPeriods {
     /// Returns the initial category of a ready session. Sessions of users, service replicas and shared sessions
     /// count as used. Sessions that are waiting for a user count as warm.
     private static UsageCategory initialUse(Session session) {
-        if (!(payer(session) instanceof OfApp(var app, var role))) return UsageCategory.USED;
-        return switch (role) {
-            case SERVICE, SHARED, STORAGE, CONTENT -> UsageCategory.USED;
-            case ITSELF, WARM -> UsageCategory.WARM;
+        return switch (session.purpose()) {
+            case Purpose.Interactive _, Job _, Purpose.Shared _, Purpose.Replica _, Purpose.ApiProcess _ ->
+                UsageCategory.USED;
+            case Purpose.Early _, Purpose.Warm _, Purpose.ForkParent _ -> UsageCategory.WARM;
         };
     }
 

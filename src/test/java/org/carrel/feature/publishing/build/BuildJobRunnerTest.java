@@ -95,7 +95,8 @@ class BuildJobRunnerTest {
     private String inputsOf(ThrowingCallable job) {
         assertThatThrownBy(job).hasMessageContaining("only recorded");
         LaunchSpec spec = launches.removeLast();
-        return spec.argv() + " " + spec.environment() + " " + spec.files();
+        return spec.program().argv() + " " + spec.program().environment() + " "
+                + spec.program().files();
     }
 
     private static InstalledTool installed(Tool tool) {

@@ -20,10 +20,12 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
@@ -44,17 +46,19 @@ class ReadyProcessesTest {
         return new Session(
                 new SessionId(String.valueOf(letter).repeat(SessionId.LENGTH)),
                 key,
-                new KindId("web"),
-                Resources.NONE,
+                new SessionSpec(
+                        Purpose.of(key),
+                        new KindId("web"),
+                        Resources.NONE,
+                        Selection.NONE,
+                        List.of(),
+                        Optional.of(guid),
+                        Optional.of(release)),
                 new NodeName("n" + letter),
                 Instant.EPOCH,
                 new SessionState.Ready(workload),
                 Sharing.NONE,
-                Selection.NONE,
-                List.of(),
-                Optional.empty(),
-                Optional.of(guid),
-                Optional.of(release));
+                Optional.empty());
     }
 
     private static ReadyProcesses ready(Map<NodeName, OtherNode> nodes, Session... sessions) {

@@ -23,9 +23,11 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner;
@@ -174,16 +176,18 @@ class VisitReportTest {
         ended.add(new Session(
                 SessionId.of(ByteBuffer.allocate(10).putInt(ended.size()).array()),
                 new SessionKey(Owner.parse(owner), app.app(), name),
-                new KindId("shiny"),
-                Resources.NONE,
+                new SessionSpec(
+                        Purpose.of(new SessionKey(Owner.parse(owner), app.app(), name)),
+                        new KindId("shiny"),
+                        Resources.NONE,
+                        Selection.NONE,
+                        List.of(),
+                        Optional.of(guid),
+                        Optional.empty()),
                 FakeAgent.NODE,
                 at,
                 new SessionState.Ended(new End.Stopped("ada"), at),
                 Sharing.NONE,
-                Selection.NONE,
-                List.of(),
-                Optional.empty(),
-                Optional.of(guid),
                 Optional.empty()));
     }
 }

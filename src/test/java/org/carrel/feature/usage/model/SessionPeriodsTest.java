@@ -20,10 +20,12 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.quota.Prices;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionObservation;
+import org.carrel.domain.session.SessionSpec;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
@@ -48,7 +50,7 @@ class SessionPeriodsTest {
     private final Map<Instant, UsagePeriod> entered = new LinkedHashMap<>();
     private Optional<SessionPeriods.AccountingState> line = Optional.empty();
     private Instant opened = SINCE.minusSeconds(60);
-    private Selection chosen = Selection.NONE;
+    private Optional<Purpose> purpose = Optional.empty();
     private Optional<Sleep> sleep = Optional.empty();
     private String owner = "ada";
     private SessionObservation seen = SessionObservation.NOTHING;
@@ -72,14 +74,19 @@ class SessionPeriodsTest {
         Session session = new Session(
                 new SessionId("a".repeat(16)),
                 key,
-                new KindId("shiny"),
-                new Resources(0, 0),
+                new SessionSpec(
+                        purpose.orElse(Purpose.of(key)),
+                        new KindId("shiny"),
+                        new Resources(0, 0),
+                        Selection.NONE,
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty()),
                 new NodeName("n1"),
                 SINCE,
                 state,
                 Sharing.NONE,
-                chosen,
-                List.of());
+                Optional.empty());
         SessionPeriods.Update step = periods.observe(line, session.withSleep(sleep), seen, opened, at(second));
         step.entries().forEach(usagePeriod -> entered.put(usagePeriod.from(), usagePeriod));
         line = Optional.of(step.accounting());
@@ -96,10 +103,10 @@ class SessionPeriodsTest {
 
     @Test
     void an_editor_that_started_early_costs_its_student_nothing_until_it_is_opened() {
-        chosen = Selection.NONE.withUnopenedUntil(Optional.of(at(3600)));
+        purpose = Optional.of(new Purpose.Early(at(3600)));
         observed(0, 0, 600, 0);
         sample(5, new Ready(WORKLOAD));
-        chosen = Selection.NONE;
+        purpose = Optional.empty();
         sample(600, new Ready(WORKLOAD));
         sample(660, new Ready(WORKLOAD));
         assertThat(recordedPeriods()).containsExactly("_warm.faithful warm 600", "ada used 60");

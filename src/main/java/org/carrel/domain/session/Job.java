@@ -1,4 +1,4 @@
-package org.carrel.domain.app;
+package org.carrel.domain.session;
 
 import static org.carrel.domain.Require.require;
 
@@ -14,7 +14,7 @@ import org.carrel.domain.text.Message;
 /// @param command the program and its arguments. No shell interprets them
 /// @param directory the working directory, which is absolute or relative to the home. An empty string means the home
 /// @param timeLimit how long the command may run. Time in a queue does not count
-public record Job(List<String> command, String directory, Duration timeLimit) {
+public record Job(List<String> command, String directory, Duration timeLimit) implements Purpose {
     /// The kind of a job's session. It has no driver, so a job is never proxied or suspended like an editor.
     public static final KindId KIND = new KindId("job");
 

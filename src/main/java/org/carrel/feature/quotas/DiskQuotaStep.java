@@ -1,0 +1,20 @@
+package org.carrel.feature.quotas;
+
+import org.carrel.domain.user.UserId;
+import org.carrel.session.LaunchObserver;
+import org.carrel.session.agent.Launch;
+import org.carrel.session.agent.LaunchStep;
+
+/// Lets the disk quotas look at a user's home before a session can write to it.
+record DiskQuotaStep(LaunchObserver quotas) implements LaunchStep {
+    @Override
+    public Stage stage() {
+        return Stage.DISK_QUOTA;
+    }
+
+    @Override
+    public void prepare(Launch launch) throws InterruptedException {
+        if (launch.homes().isPresent() && launch.account() instanceof UserId user)
+            quotas.beforeLaunch(launch.session().id(), user);
+    }
+}
