@@ -4,19 +4,7 @@
 carrel_base=${0%/*} carrel_socket=$1
 shift
 
-# When a program such as useradd replaces the machine's passwd file, the session's user has no name until Carrel has
-# mounted a new copy (PasswdOverlay). This function waits for that copy, and prints what identifies it.
-identify_accounts() (
-    attempts=0
-    # shellcheck disable=SC3013  # POSIX has -ef since 2024, and shells have had it for much longer.
-    while [ -f "$carrel_base/.passwd" ] && ! [ /etc/passwd -ef "$carrel_base/.passwd" ]; do
-        [ $((attempts += 1)) -le 50 ] || break
-        sleep 0.1
-    done
-    stat -L -c '%d %i %w' /etc/passwd 2>/dev/null
-)
-
-carrel_accounts=$(identify_accounts)
+carrel_accounts=$(/bin/sh "$carrel_base/accounts.sh")
 if [ -z "${CARREL_SAFE_START:-}" ]; then
     [ -n "$carrel_socket" ] || exec "$@"
     # A stop signals all of the session's processes. This script must outlive the editor, which may still be saving.
@@ -31,7 +19,7 @@ if [ -z "${CARREL_SAFE_START:-}" ]; then
             exit "$carrel_status"
         fi
         carrel_before=$carrel_accounts
-        carrel_accounts=$(identify_accounts)
+        carrel_accounts=$(/bin/sh "$carrel_base/accounts.sh")
         [ -z "$carrel_stopped" ] || exit "$carrel_status"
         [ "$carrel_accounts" != "$carrel_before" ] || break
         echo "carrel: the machine's accounts changed while the editor was starting" >&2

@@ -32,16 +32,11 @@ await_previous_r() (
     return 1
 )
 
-# See retry.sh.
-identify_accounts() { stat -L -c '%d %i %w' /etc/passwd 2>/dev/null; }
-
 # The file `loading` exists while R starts, and while it loads a workspace (hooks.R). If R died meanwhile, the next R
 # would die too, so the rest of the session is a safe start. The file `safe` then names the cause.
 fall_back_after_death_in_load() (
     cd "$CARREL_RSTUDIO_TMP" && cause=$(cat loading 2>/dev/null) || return
     case $cause in
-    # R also dies early if its user has no name for a moment.
-    '') [ "$(identify_accounts)" = "$(cat accounts 2>/dev/null)" ] || return ;;
     */environment)
         # Later sessions must not load this workspace either. hooks.R tells the user where it is.
         mkdir -p "$RSTUDIO_DATA_HOME/workspaces" &&
@@ -54,6 +49,12 @@ fall_back_after_death_in_load() (
     [ -f safe ] || rm -f exits
     printf %s "$cause" >safe
     rm -f loading
+)
+
+# R also dies before its profiles if its user has no name for a moment (accounts.sh). Five such deaths do not count.
+excuse_death_during_account_change() (
+    cd "$CARREL_RSTUDIO_TMP" && [ -f loading ] && [ ! -s loading ] && [ "$carrel_accounts" != "$(cat accounts)" ] &&
+        echo >>excused && [ "$(wc -l <excused)" -le 5 ]
 )
 
 # After a normal R and two safe ones, or three safe ones, the user's files are not the cause. start.sh says so.
@@ -100,7 +101,10 @@ exec 9<"$0"
 flock -n 9 2>/dev/null || [ $? != 1 ] || exit 0
 await_previous_r || exit 0
 carrel_skipped=$RSTUDIO_DATA_HOME/workspaces/skipped
-if [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then
+carrel_accounts=$(/bin/sh "$carrel_base/accounts.sh")
+if excuse_death_during_account_change; then
+    echo "carrel: the machine's accounts changed while R was starting" >&2
+elif [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then
     end_session_if_r_keeps_dying
     fall_back_after_death_in_load
     clean_up_after_previous_r
@@ -131,7 +135,7 @@ fi
 for carrel_flag in "$RSTUDIO_DATA_HOME"/sessions/active/session-*/properites/executing; do
     [ ! -f "$carrel_flag" ] || printf 0 >"$carrel_flag"
 done
-identify_accounts >"$CARREL_RSTUDIO_TMP/accounts"
+echo "$carrel_accounts" >"$CARREL_RSTUDIO_TMP/accounts"
 echo $$ >"$CARREL_RSTUDIO_TMP/r.pid"
 exec 9<&-
 

@@ -17,7 +17,7 @@ import org.carrel.session.kind.KindDriver.Site;
 public final class SafeStart {
     private static final String SCRIPT = "retry.sh";
     private static final Map<String, String> FILES =
-            BundledFiles.read("/session/kind/editor/", List.of(SCRIPT, "safe.sh"));
+            BundledFiles.read("/session/kind/editor/", List.of(SCRIPT, "safe.sh", "accounts.sh"));
     private static final String REPORT_FILE = "safe-start";
     private static final String OFFER_FILE = REPORT_FILE + "-offer";
 

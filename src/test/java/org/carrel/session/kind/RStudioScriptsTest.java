@@ -43,6 +43,7 @@ class RStudioScriptsTest {
         saved = Files.createDirectories(home.resolve(SAVED));
         for (String script : List.of("rsession.sh", "resume.sh", "swap.sh", "hooks.R")) install("rstudio", script);
         install("editor", "safe.sh");
+        install("editor", "accounts.sh");
         Files.writeString(home.resolve(WorkspaceScript.NAME), WorkspaceScript.TEXT);
         Files.copy(home.resolve("rsession.sh"), temporary.resolve("rsession"));
         Files.writeString(
@@ -104,6 +105,7 @@ class RStudioScriptsTest {
 
         assertThat(output(startR(INITIALIZE, "cat('started')"))).endsWith("started");
         assertThat(home.resolve("safe-start")).doesNotExist();
+        assertThat(temporary.resolve("exits")).doesNotExist();
     }
 
     @Test
