@@ -71,7 +71,7 @@ public sealed interface Purpose
         };
     }
 
-    /// Returns whether the session shows that its owner is using the app.
+    /// Returns whether the session counts as attendance by its owner.
     default boolean isAttended() {
         return switch (this) {
             case Interactive _ -> true;

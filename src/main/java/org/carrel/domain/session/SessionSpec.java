@@ -15,7 +15,8 @@ import org.carrel.domain.machine.Resources;
 /// @param gpus the names of the GPUs that were assigned when the session started
 /// @param publishedApp the GUID of the app, if a user published it. Another app can take over the app's address, but
 ///     never its GUID
-/// @param release the release of the published app. COMPAT(c597d6f5): Empty if that version started the session
+/// @param release the release of the published app. COMPAT(c597d6f5): Empty if that version of Carrel started the
+///     session
 public record SessionSpec(
         Purpose purpose,
         KindId kind,

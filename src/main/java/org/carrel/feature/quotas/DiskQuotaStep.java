@@ -5,7 +5,7 @@ import org.carrel.session.LaunchObserver;
 import org.carrel.session.agent.Launch;
 import org.carrel.session.agent.LaunchStep;
 
-/// Lets the disk quotas look at a user's home before a session can write to it.
+/// Records the quota baseline of a user's home before a session can write to it.
 record DiskQuotaStep(LaunchObserver quotas) implements LaunchStep {
     @Override
     public Stage stage() {

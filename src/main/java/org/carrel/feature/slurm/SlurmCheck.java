@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.protocol.SlurmCommand.Allocation;
@@ -88,7 +89,7 @@ final class SlurmCheck {
     }
 
     private void checkPartition(App app, SlurmPolicy policy) {
-        Allocation job = policy.request(SlurmOptions.allocation(app));
+        Allocation job = policy.request(SlurmOptions.allocation(app, Purpose.INTERACTIVE));
         List<Partition> candidates = policy.candidates(job).toList();
         if (candidates.isEmpty()) {
             errors.add("app " + app.id() + ": Slurm has no "
@@ -113,7 +114,7 @@ final class SlurmCheck {
     /// @param known empty if `PrivateData` hides the names
     private void checkNames(List<App> apps, String what, Function<Allocation, String> nameOf, List<String> known) {
         for (App app : apps) {
-            String name = nameOf.apply(SlurmOptions.allocation(app));
+            String name = nameOf.apply(SlurmOptions.allocation(app, Purpose.INTERACTIVE));
             if (!name.isEmpty() && !known.isEmpty() && known.stream().noneMatch(name::equalsIgnoreCase))
                 errors.add("app " + app.id() + ": Slurm has no " + what + " " + name
                         + "; use a name that `sacctmgr` lists");

@@ -12,6 +12,7 @@ import org.carrel.base.Alert;
 import org.carrel.base.Digests;
 import org.carrel.base.RandomBytes;
 import org.carrel.domain.app.App;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
@@ -75,7 +76,11 @@ final class SlurmEngine implements Engine, EngineChoices {
 
     @Override
     public Optional<Message> refusal(UserId user, App app) throws InterruptedException {
-        return policies.of(user).flatMap(policy -> policy.refusal(SlurmOptions.allocation(app)));
+        return refusal(user, app, Purpose.INTERACTIVE);
+    }
+
+    private Optional<Message> refusal(UserId user, App app, Purpose purpose) throws InterruptedException {
+        return policies.of(user).flatMap(policy -> policy.refusal(SlurmOptions.allocation(app, purpose)));
     }
 
     @Override
@@ -83,7 +88,8 @@ final class SlurmEngine implements Engine, EngineChoices {
         if (!(submission.spec().user() instanceof UserId user))
             throw new LaunchException("only a signed-in user can run a Slurm job");
         SlurmCommand.Submit command = command(user, submission);
-        Optional<Message> refusal = refusal(user, submission.request().app());
+        Optional<Message> refusal =
+                refusal(user, submission.request().app(), submission.request().purpose());
 
         TrackedJob job = new TrackedJob(submission.spec().id(), user, time.instant(), settings);
         monitor.add(job);

@@ -101,10 +101,6 @@ final class SlurmOptions implements EngineSchema {
         return Optional.of(Duration.ofMinutes(minutes(app, Purpose.INTERACTIVE)));
     }
 
-    static Allocation allocation(App app) {
-        return allocation(app, Purpose.INTERACTIVE);
-    }
-
     static Allocation allocation(App app, Purpose purpose) {
         Map<String, String> values = values(app);
         ResourceLimits limits = app.limits();

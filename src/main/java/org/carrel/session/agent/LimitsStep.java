@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.domain.session.Job;
 import org.carrel.domain.session.Purpose;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.session.kind.KindDriver.Site;
@@ -20,9 +21,16 @@ record LimitsStep(AgentContext agentContext) implements LaunchStep {
         App app = launch.app();
         // A parent process has no hard limits. Memory that a child touches before it moves to its own cgroup is charged
         // to the parent for the child's lifetime, so a limit would kill a parent that has many children.
-        ResourceLimits limits = launch.session().purpose() instanceof Purpose.ForkParent
-                ? new ResourceLimits(app.demand().cpuMillis(), 0, 0)
-                : spec.limits();
+        ResourceLimits limits = switch (launch.session().purpose()) {
+            case Purpose.ForkParent _ -> new ResourceLimits(app.demand().cpuMillis(), 0, 0);
+            case Purpose.Interactive _,
+                    Purpose.Early _,
+                    Job _,
+                    Purpose.Warm _,
+                    Purpose.Shared _,
+                    Purpose.Replica _,
+                    Purpose.ApiProcess _ -> spec.limits();
+        };
         if (!agentContext.isCapped(app)) return spec.with(limits);
         Map<String, String> environment = new HashMap<>(spec.program().environment());
         launch.driver().environmentForSleep().forEach(environment::putIfAbsent);

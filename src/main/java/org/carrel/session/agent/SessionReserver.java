@@ -151,7 +151,7 @@ record SessionReserver(
                 boolean usesDefaults = entry.filter(it ->
                                 !it.app().choices().withoutDefaults(selection).isEmpty())
                         .isEmpty();
-                NodeEvent.Query query = purpose instanceof Purpose.Early ? ask.forEarlyStart() : ask;
+                NodeEvent.Query query = purpose.isUnclaimed() ? ask.forEarlyStart() : ask;
                 yield eventLoop
                         .request(
                                 entry.isPresent() && problem.isEmpty()

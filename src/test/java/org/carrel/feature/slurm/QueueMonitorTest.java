@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
@@ -129,7 +130,9 @@ class QueueMonitorTest {
 
     private TrackedJob submit(String user) throws Exception {
         TestJob job = new TestJob(user, "");
-        slurm.runAs(job.user, new SlurmCommand.Submit(names.of(job.id), SlurmOptions.allocation(job.app), ""));
+        slurm.runAs(
+                job.user,
+                new SlurmCommand.Submit(names.of(job.id), SlurmOptions.allocation(job.app, Purpose.INTERACTIVE), ""));
         TrackedJob tracked = new TrackedJob(job.id, job.user, clock.instant(), settings);
         tracked.onAccepted(clock.instant());
         monitor.add(tracked);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.domain.app.Container;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination.Cause;
 import org.carrel.domain.user.UserId;
@@ -268,7 +269,9 @@ class RealSlurmEngineTest extends SlurmContract {
     void the_starter_takes_no_options_from_a_script_and_does_not_act_as_slurm() throws Exception {
         TestJob job = new TestJob("user1", "partition=closed");
         var submit = new SlurmCommand.Submit(
-                names.of(job.id), SlurmOptions.allocation(job.app), "#SBATCH --account=course\n#PBS -A course\ntrue\n");
+                names.of(job.id),
+                SlurmOptions.allocation(job.app, Purpose.INTERACTIVE),
+                "#SBATCH --account=course\n#PBS -A course\ntrue\n");
         starter.runAs(job.user, submit).textOrThrow();
         assertThat(field(job.id, "%u %a")).isEqualTo("user1 lab");
         assertThatThrownBy(() -> starter.runAs(new UserId("slurm"), submit)).hasMessageContaining("service account");

@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.domain.app.App;
+import org.carrel.domain.session.Job;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination;
@@ -98,6 +100,13 @@ abstract class SlurmContract extends EngineContract {
                 Map.entry(new TestJob("user1", "hours=10"), SlurmMessages.TOO_LONG),
                 Map.entry(new TestJob("user1", "qos=single"), SlurmMessages.TOO_LONG),
                 Map.entry(new TestJob("user4", "partition=long"), SlurmMessages.ACCOUNT_EXCLUDED));
+    }
+
+    @Test
+    void a_users_short_job_runs_although_its_editor_asks_for_too_much_time() throws Exception {
+        TestJob job = new TestJob("user1", "hours=10");
+        job.purpose = new Job(List.of("fit"), "", Duration.ofMinutes(10));
+        awaitAlive(submit(job));
     }
 
     @Test
@@ -238,7 +247,7 @@ abstract class SlurmContract extends EngineContract {
                         other,
                         new SlurmCommand.Submit(
                                 names.of(job.id),
-                                SlurmOptions.allocation(new TestJob("user2", "hours=10").app),
+                                SlurmOptions.allocation(new TestJob("user2", "hours=10").app, Purpose.INTERACTIVE),
                                 "true\n"))
                 .textOrThrow();
         awaitReason(submit(job), "closed");

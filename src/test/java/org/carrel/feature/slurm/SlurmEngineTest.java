@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalInt;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination.Cause;
 import org.carrel.launch.LauncherContract;
@@ -114,7 +115,9 @@ class SlurmEngineTest extends SlurmContract {
         Await.until("several polls", () -> slurm.commands.size() > 12);
         assertThatThrownBy(() -> engine.remove(job.id)).isInstanceOf(IOException.class);
 
-        slurm.runAs(job.user, new SlurmCommand.Submit(names.of(job.id), SlurmOptions.allocation(job.app), ""));
+        slurm.runAs(
+                job.user,
+                new SlurmCommand.Submit(names.of(job.id), SlurmOptions.allocation(job.app, Purpose.INTERACTIVE), ""));
         Await.until("the job is seen", () -> engine.status(job.id).isPresent());
         engine.remove(job.id);
         assertThat(activeJobs(job.id)).isZero();

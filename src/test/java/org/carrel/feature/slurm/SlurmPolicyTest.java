@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.session.Purpose;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.protocol.SlurmCommand.Query;
@@ -31,7 +32,9 @@ class SlurmPolicyTest {
         slurm.overrides.put(Query.NODES, nodes.replace(' ', '\n'));
         TestJob job = new TestJob("user1", options);
         try (PolicyCache cache = new PolicyCache(slurm, new TestClock())) {
-            assertThat(cache.request(job.user, SlurmOptions.allocation(job.app)).memoryMib() > 0)
+            assertThat(cache.request(job.user, SlurmOptions.allocation(job.app, Purpose.INTERACTIVE))
+                                    .memoryMib()
+                            > 0)
                     .isEqualTo(hasMemory);
         }
     }
@@ -107,7 +110,7 @@ class SlurmPolicyTest {
     private Optional<String> refusal(String user, String options) throws Exception {
         TestJob job = new TestJob(user, options);
         return SlurmPolicy.read(query -> slurm.runAs(job.user, query).textOrThrow())
-                .refusal(SlurmOptions.allocation(job.app))
+                .refusal(SlurmOptions.allocation(job.app, Purpose.INTERACTIVE))
                 .map(Message::text);
     }
 }

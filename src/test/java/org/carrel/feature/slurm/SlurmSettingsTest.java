@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.App;
+import org.carrel.domain.session.Purpose;
 import org.carrel.launch.protocol.SlurmCommand.Allocation;
 import org.carrel.server.EngineProvider;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,8 @@ class SlurmSettingsTest {
                 .catalog()
                 .apps()
                 .getFirst();
-        assertThat(SlurmOptions.allocation(app)).isEqualTo(new Allocation("p", "a", "q", 90, 2, 1124, "a100", 2));
+        assertThat(SlurmOptions.allocation(app, Purpose.INTERACTIVE))
+                .isEqualTo(new Allocation("p", "a", "q", 90, 2, 1124, "a100", 2));
         assertThat(SlurmOptions.modules(app)).containsExactly("gcc", "R/4.4");
     }
 
