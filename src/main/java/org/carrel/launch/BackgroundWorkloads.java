@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.http.client.ProxyVariables;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
@@ -156,6 +157,12 @@ public final class BackgroundWorkloads {
 
         public Path log() {
             return launcher.log(id);
+        }
+
+        /// Returns empty if the workload has no cgroup that accounts for memory.
+        public Optional<MemoryUse> memoryUse() throws IOException {
+            Optional<MemoryControl> control = launcher.capability(MemoryControl.class);
+            return control.isPresent() ? control.get().memoryUse(handle) : Optional.empty();
         }
 
         public Usage usage() throws IOException {

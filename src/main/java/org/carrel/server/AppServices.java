@@ -19,6 +19,7 @@ import org.carrel.domain.route.ContentHost;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.host.StateDirectory;
+import org.carrel.session.agent.BackgroundQueue;
 import org.carrel.session.agent.DownloadingAppCatalog;
 
 /// Opens the launchers and the catalog of apps.
@@ -29,6 +30,7 @@ public final class AppServices {
     public final LiveAppCatalog configured;
     final List<Launcher> launchers;
     public final DownloadingAppCatalog sources;
+    final BackgroundQueue background = new BackgroundQueue();
     final LocalAppReadiness readiness;
     private final Addresses fixedAddresses;
     private final Optional<ContentHost> contentHost;
@@ -66,7 +68,8 @@ public final class AppServices {
                 this::findProblem,
                 settings.node().labels(),
                 settings.storage().sharedHomes().map(_ -> settings.node().name()),
-                StateDirectory.AGENT.in(settings)));
+                StateDirectory.AGENT.in(settings),
+                background));
         catalog = engineName.isPresent() ? configured : sources;
     }
 

@@ -58,9 +58,9 @@ public final class SessionServices {
                 node.apps.launchers,
                 node.apps.kinds.kinds(),
                 time,
-                new LaunchExtensions(
-                        node.users.tokenProviders.addTo(extras), authors, node.extensions.all(LaunchStep.class)),
-                node.users.statuses));
+                new LaunchExtensions(node.users.tokenProviders.addTo(extras), authors, node.extensions.all(LaunchStep.class)),
+                node.users.statuses,
+                node.apps.background));
         node.apps.sources.enableCleanup(agent::appDirectoriesInUse);
         pageErrors = new PageErrorStore(node.store);
         closer.add(new PageErrorMonitor(agent, pageErrors::report, time));

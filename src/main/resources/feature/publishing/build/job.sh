@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs one build step as a separate user (BuildJobs): job.sh COMMAND...
+# Runs one build step as a separate user (BuildStepRunner): job.sh COMMAND...
 # The command runs in $TMPDIR/work, finds packages in $TMPDIR/library, and writes its output to $TMPDIR/result.
 # Never pass a path from the environment as an argument, because all users can read arguments in /proc.
 #   CARREL_TREES       colon-separated directories whose entries make up the library
@@ -8,6 +8,8 @@
 #   CARREL_FILE_MOST   the maximum size of one file, in kilobytes
 #   CARREL_DISK_MOST   the maximum total size, in kilobytes
 set -eu
+# If the machine runs out of memory, the kernel must not prefer to kill a session (ADR 162).
+{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null || true
 look_seconds=2
 outlet=$CARREL_OUTLET
 # in blocks of 512 bytes

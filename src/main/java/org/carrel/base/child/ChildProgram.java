@@ -32,6 +32,7 @@ public final class ChildProgram {
     private static final long MAX_PAUSE_NANOS = 100_000_000;
 
     private final ProcessBuilder builder;
+    private Optional<Consumer<ProcessHandle>> watcher = Optional.empty();
     private String name;
     private Optional<String> input = Optional.empty();
     private int maxOutputBytes = DEFAULT_MAX_OUTPUT_BYTES;
@@ -80,6 +81,12 @@ public final class ChildProgram {
     /// Sets the subject of error messages, such as "cleaning up /tmp". The default is the program's file name.
     public ChildProgram named(String subject) {
         name = subject;
+        return this;
+    }
+
+    /// @param check is called repeatedly by the thread that waits for the program. An exception stops the program
+    public ChildProgram whileRunning(Consumer<ProcessHandle> check) {
+        watcher = Optional.of(check);
         return this;
     }
 
@@ -173,6 +180,7 @@ public final class ChildProgram {
                 int count = copyAvailable(process.getInputStream(), target)
                         + copyAvailable(process.getErrorStream(), errors);
                 if (hasExited) return new Result(process.exitValue(), "", errors.toString(UTF_8), false);
+                if (watcher.isPresent()) watcher.get().accept(process.toHandle());
                 if (Thread.interrupted()) throw new InterruptedException();
                 if (System.nanoTime() - deadline > 0) throw new ChildTimeoutException(name, timeout);
                 pause = count > 0 ? MIN_PAUSE_NANOS : Math.min(2 * pause, MAX_PAUSE_NANOS);

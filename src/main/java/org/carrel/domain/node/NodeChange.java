@@ -88,7 +88,10 @@ final class NodeChange {
             case NodeEvent.OutOfMemory(var id, var kill) -> sessions.recordMemoryKill(id, kill);
             case NodeEvent.Asleep(var id, var sleep) -> sessions.recordSleep(id, Optional.of(sleep));
             case NodeEvent.Awake(var id) -> sessions.recordSleep(id, Optional.empty());
-            case NodeEvent.GuestsMeasured(var guests) -> sessions.guests(guests);
+            case NodeEvent.GuestsMeasured(var guests) ->
+                sessions.guests(guests.withBackground(sessions.guests().backgroundBytes()));
+            case NodeEvent.BackgroundMeasured(var bytes) ->
+                sessions.guests(sessions.guests().withBackground(bytes));
             case NodeEvent.UseMeasured measured -> sessions.onUseMeasured(measured);
             case NodeEvent.Drain(var on) -> draining = on;
             case NodeEvent.Tick() -> {}

@@ -173,6 +173,9 @@ public sealed interface NodeEvent {
     /// Reports the latest resource usage of the users who work on this node without going through Carrel.
     record GuestsMeasured(Guests guests) implements NodeEvent {}
 
+    /// See [BackgroundPlan#chargeBytes].
+    record BackgroundMeasured(long chargeBytes) implements NodeEvent {}
+
     /// Reports what the sessions use. From the first of these events on, the node admits sessions by their use.
     /// @param charges the charges of the sessions that could be measured
     record UseMeasured(Map<SessionId, Resources> charges, Overcommit overcommit) implements NodeEvent {

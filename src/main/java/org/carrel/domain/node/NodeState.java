@@ -314,6 +314,15 @@ public final class NodeState {
         return new SessionTransitions(this, Instant.EPOCH).usersLoad();
     }
 
+    /// Returns the part of the load that is background work; see [BackgroundPlan].
+    public long backgroundBytes() {
+        return guests.backgroundBytes();
+    }
+
+    public NodeLoad loadWithoutBackground() {
+        return load().minus(0, new Resources(0, backgroundBytes()));
+    }
+
     /// Returns the charges of the users' sessions that are granted but not yet starting, oldest first.
     public List<Resources> reservedCharges() {
         return entries.in(Group.UNSTEADY).stream()

@@ -237,9 +237,19 @@ final class PublishingStartup implements Feature.Startup {
                         files,
                         installer,
                         others,
-                        time))));
+                        time,
+                        agent.background()))));
         BuildRunner builds = new BuildRunner(new BuildRunner.Parts(
-                settings.node().name(), archives, files, toolchain, trial, contentEnvironment, others, rules, time));
+                settings.node().name(),
+                archives,
+                files,
+                toolchain,
+                trial,
+                contentEnvironment,
+                others,
+                rules,
+                time,
+                agent.background()));
         node.extensions.provide(PublishService.class, new LocalPublishService(installer, node.closer.add(builds)));
         node.closer.add(contentEnvironment.keys()).start(agent, agent);
     }

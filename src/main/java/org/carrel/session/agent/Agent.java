@@ -83,6 +83,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     private final EffectRunner effectRunner;
     private final SessionMonitor sessionMonitor;
     private final GuestMonitor guests;
+    private final BackgroundQueue background;
     private final LogRotation rotation;
     private final WorkingCopyMonitor workingCopies;
     private final SessionReserver newSessions;
@@ -109,7 +110,15 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<KindDriver> kinds,
             InstantSource time)
             throws IOException {
-        return open(settings, appCatalog, launchers, kinds, time, LaunchExtensions.NONE, UserStatuses.NONE);
+        return open(
+                settings,
+                appCatalog,
+                launchers,
+                kinds,
+                time,
+                LaunchExtensions.NONE,
+                UserStatuses.NONE,
+                new BackgroundQueue());
     }
 
     public static Agent open(
@@ -119,9 +128,19 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             List<KindDriver> kinds,
             InstantSource time,
             LaunchExtensions extensions,
-            UserStatuses users)
+            UserStatuses users,
+            BackgroundQueue background)
             throws IOException {
-        return open(settings, appCatalog, launchers, kinds, time, extensions, users, AgentContext.Failpoint.NONE);
+        return open(
+                settings,
+                appCatalog,
+                launchers,
+                kinds,
+                time,
+                extensions,
+                users,
+                background,
+                AgentContext.Failpoint.NONE);
     }
 
     static Agent open(
@@ -132,6 +151,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             InstantSource time,
             LaunchExtensions extensions,
             UserStatuses users,
+            BackgroundQueue background,
             AgentContext.Failpoint failpoint)
             throws IOException {
         Files.createDirectories(settings.stateDirectory());
@@ -146,6 +166,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                     time,
                     extensions,
                     users,
+                    background,
                     failpoint,
                     lock);
         } catch (IOException | RuntimeException e) {
@@ -162,6 +183,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
             InstantSource time,
             LaunchExtensions extensions,
             UserStatuses users,
+            BackgroundQueue background,
             AgentContext.Failpoint failpoint,
             FileChannel lock)
             throws IOException {
@@ -238,6 +260,8 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         eventLoop.open(start.effects());
         this.rotation = new LogRotation(agentContext, viewPublisher);
         sessionMonitor.open();
+        this.background = background;
+        background.countIn(sessionMonitor.meter());
         rotation.open();
         this.workingCopies = new WorkingCopyMonitor(agentContext, viewPublisher, appCatalog);
         workingCopies.open();
@@ -341,6 +365,10 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         } catch (IOException e) {
             log.warn("could not send signal signal={} session={} cause={}", signal, id, e.toString());
         }
+    }
+
+    public BackgroundQueue background() {
+        return background;
     }
 
     public WrittenFileStore writtenFiles() {
@@ -490,7 +518,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                         workingCopies,
                         new HungFileAlerts(agentContext),
                         new MemoryAlerts(agentContext, viewPublisher, appCatalog),
-                        sessionMonitor.pressureAlerts(),
+                        sessionMonitor.meter(),
                         agentContext.disk())
                 .flatMap(all -> all.activeAlerts().stream())
                 .toList();

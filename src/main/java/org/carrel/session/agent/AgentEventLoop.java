@@ -61,6 +61,7 @@ final class AgentEventLoop implements AutoCloseable {
     private final Cadence cadence = new Cadence();
     private volatile Map<SessionId, Sample> samples = Map.of();
     private volatile boolean refresh;
+    private volatile long backgroundBytes;
     private final AtomicBoolean rightsChanged = new AtomicBoolean();
     private volatile NodeState state;
     private NodeState publishedState;
@@ -119,6 +120,13 @@ final class AgentEventLoop implements AutoCloseable {
         refresh();
     }
 
+    /// Sets the charge of the background work, which applies to all later events. Does not block.
+    void chargeBackground(long bytes) {
+        if (bytes == backgroundBytes) return;
+        backgroundBytes = bytes;
+        refresh();
+    }
+
     /// Makes the event loop publish the current `NodeFacts`. Does not block.
     void refresh() {
         refresh = true;
@@ -144,6 +152,9 @@ final class AgentEventLoop implements AutoCloseable {
         List<QueuedEvent> batch = new ArrayList<>();
         batch.add(first != null ? first : new QueuedEvent(new NodeEvent.Tick(), new CompletableFuture<>()));
         queue.drainTo(batch);
+        if (backgroundBytes != state.backgroundBytes())
+            batch.addFirst(
+                    new QueuedEvent(new NodeEvent.BackgroundMeasured(backgroundBytes), new CompletableFuture<>()));
         List<PendingReply> pendingReplies = new ArrayList<>();
         NodeState before = state;
         for (QueuedEvent queued : batch) decisions.run(() -> decide(queued, pendingReplies));

@@ -129,7 +129,8 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
             Function<App, Optional<String>> problemCheck,
             Map<String, String> labels,
             Optional<NodeName> sharingNode,
-            Path state)
+            Path state,
+            BackgroundQueue queue)
             throws IOException {
         DownloadingAppCatalog appSources = new DownloadingAppCatalog(
                 appCatalog,
@@ -137,7 +138,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
                 problemCheck,
                 labels,
                 sharingNode,
-                SourceFetcher.open(launcher, state.resolve("fetches")),
+                SourceFetcher.open(launcher, state.resolve("fetches"), queue),
                 new ServedRevisions(state.resolve("served")));
         appCatalog.onReload(appSources.checks::request);
         appSources.checks.request();

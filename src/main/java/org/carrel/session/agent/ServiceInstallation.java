@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.carrel.base.Digests;
 import org.carrel.base.Threads;
 import org.carrel.base.child.ChildProgram;
@@ -39,25 +40,28 @@ final class ServiceInstallation {
     private final Path output;
     private final Deque<String> lines = new ArrayDeque<>();
     private final Thread thread;
+    private final BackgroundQueue.Turn turn;
+    private long nextMeasurementNanos = System.nanoTime();
     private long droppedLines;
     private long outputBytes;
     private volatile boolean finished;
     private volatile Optional<String> failure = Optional.empty();
 
-    private ServiceInstallation(App app, List<String> command, Path directory, Path output) {
+    private ServiceInstallation(App app, List<String> command, Path directory, Path output, BackgroundQueue queue) {
         this.app = app.id();
         this.command = command;
         this.directory = directory;
         this.output = output;
+        this.turn = queue.newTurn();
         this.thread = Thread.ofVirtual().name("install-" + app.id()).unstarted(this::run);
     }
 
     /// @param command the command and its arguments, which must not be empty
     /// @param logs the directory in which the output is saved as `<app>.install.log`
-    static ServiceInstallation start(App app, List<String> command, Path logs) {
+    static ServiceInstallation start(App app, List<String> command, Path logs, BackgroundQueue queue) {
         Path directory = app.directory().map(Path::of).orElse(logs);
         ServiceInstallation fresh =
-                new ServiceInstallation(app, command, directory, logs.resolve(app.id() + ".install.log"));
+                new ServiceInstallation(app, command, directory, logs.resolve(app.id() + ".install.log"), queue);
         fresh.thread.start();
         return fresh;
     }
@@ -98,7 +102,9 @@ final class ServiceInstallation {
     }
 
     private void run() {
-        try {
+        try (turn) {
+            if (!turn.await(Duration.ZERO)) add(BackgroundQueue.waitingLine());
+            if (!turn.await(TIMEOUT)) throw new IOException("timed out while waiting for free memory");
             Files.createDirectories(output.getParent());
             ChildProgram program = ChildProgram.of(command)
                     .named("the install command")
@@ -106,6 +112,7 @@ final class ServiceInstallation {
                     // LC_ALL is meant only for Carrel itself. LANG has the same default as in sessions.
                     .environment(all -> all.remove("LC_ALL"))
                     .environment(all -> all.putIfAbsent("LANG", "C.UTF-8"))
+                    .whileRunning(this::checkMemory)
                     .mergeErrors();
             try (OutputStream logFile = Files.newOutputStream(output)) {
                 int status = program.streamLines(TIMEOUT, line -> capture(line, logFile))
@@ -114,6 +121,8 @@ final class ServiceInstallation {
             }
         } catch (ChildTimeoutException late) {
             failure = Optional.of(late.getMessage() + lastLine());
+        } catch (CancellationException stopped) {
+            failure = Optional.of(BackgroundQueue.shortage().text());
         } catch (IOException broken) {
             failure = Optional.of("could not run the install command: " + broken.getMessage());
         } catch (InterruptedException stop) {
@@ -126,6 +135,29 @@ final class ServiceInstallation {
                     failure.orElse(""),
                     output);
             finished = true;
+        }
+    }
+
+    private void checkMemory(ProcessHandle process) {
+        if (System.nanoTime() - nextMeasurementNanos < 0) return;
+        nextMeasurementNanos = System.nanoTime() + BackgroundQueue.PROCESS_INTERVAL.toNanos();
+        long bytes = residentBytes(process)
+                + process.descendants()
+                        .mapToLong(ServiceInstallation::residentBytes)
+                        .sum();
+        if (turn.mustStop(bytes)) throw new CancellationException();
+    }
+
+    /// The command has no cgroup of its own. Source: proc_pid_status(5).
+    private static long residentBytes(ProcessHandle process) {
+        try {
+            return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"), StandardCharsets.ISO_8859_1)
+                    .stream()
+                    .filter(line -> line.startsWith("RssAnon:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+                    .sum();
+        } catch (IOException exited) {
+            return 0;
         }
     }
 

@@ -215,7 +215,7 @@ final class ServiceSupervisor implements AutoCloseable {
 
         @Override
         public ServiceInstallation install(App app) {
-            return ServiceInstallation.start(app, app.service().orElseThrow().install(), logs);
+            return ServiceInstallation.start(app, app.service().orElseThrow().install(), logs, agent.background());
         }
     }
 }

@@ -17,7 +17,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.carrel.base.AlertSource;
 import org.carrel.base.Cadence;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
@@ -115,7 +114,7 @@ final class SessionMonitor implements AutoCloseable {
         loop.start();
     }
 
-    AlertSource pressureAlerts() {
+    UseMeter meter() {
         return meter;
     }
 

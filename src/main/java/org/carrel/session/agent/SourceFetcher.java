@@ -37,6 +37,7 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LocalLauncher;
+import org.carrel.session.agent.BackgroundQueue.Turn;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,9 @@ final class SourceFetcher {
     static final Duration TIMEOUT = Duration.ofHours(1);
     static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-    private static final ResourceLimits LIMITS = new ResourceLimits(1000, 0, 2L << 30);
+    private static final int CPU_SHARE = 1000;
+    private static final long MAX_MEMORY_BYTES = 2L << 30;
+    private static final int KILLED = 128 + 9;
     /// Names the file that marks a download as complete. For the directory `abc`, the marker file is
     /// `abc.complete`.
     private static final String MARKER_SUFFIX = ".complete";
@@ -62,15 +65,17 @@ final class SourceFetcher {
 
     private final LocalLauncher launcher;
     private final BackgroundWorkloads errands;
+    private final BackgroundQueue queue;
 
-    private SourceFetcher(LocalLauncher launcher, BackgroundWorkloads errands) {
+    private SourceFetcher(LocalLauncher launcher, BackgroundWorkloads errands, BackgroundQueue queue) {
         this.launcher = launcher;
         this.errands = errands;
+        this.queue = queue;
     }
 
     /// Opens the fetcher. See `BackgroundWorkloads.open` for the parameters.
-    static SourceFetcher open(LocalLauncher launcher, Path stateDirectory) throws IOException {
-        return new SourceFetcher(launcher, BackgroundWorkloads.open(launcher, stateDirectory));
+    static SourceFetcher open(LocalLauncher launcher, Path stateDirectory, BackgroundQueue queue) throws IOException {
+        return new SourceFetcher(launcher, BackgroundWorkloads.open(launcher, stateDirectory), queue);
     }
 
     /// Returns the name of the directory for a source's files. The name is a digest of the source's address,
@@ -120,6 +125,18 @@ final class SourceFetcher {
     /// @return the reason for the failure, or empty on success
     Optional<String> fetch(App app, Source source, Path target, List<Path> unneeded, Consumer<Message> progress)
             throws InterruptedException {
+        try (Turn turn = queue.newTurn()) {
+            if (!turn.await(Duration.ZERO))
+                progress.accept(
+                        Message.of("download.waiting", "the download of the app's files is waiting for free memory"));
+            if (!turn.await(TIMEOUT)) return Optional.of("the download timed out while waiting for free memory");
+            return fetch(app, source, target, unneeded, progress, turn);
+        }
+    }
+
+    private Optional<String> fetch(
+            App app, Source source, Path target, List<Path> unneeded, Consumer<Message> progress, Turn turn)
+            throws InterruptedException {
         log.info(
                 "downloading app files app={} from={} revision={}",
                 app.id(),
@@ -128,9 +145,10 @@ final class SourceFetcher {
         progress.accept(Message.of("download.started", "downloading the app's files"));
         Optional<String> failure;
         try (RunningWorkload errand =
-                errands.start((id, endpoint) -> spec(id, endpoint, app, source, target, unneeded))) {
+                errands.start((id, endpoint) -> spec(id, endpoint, app, source, target, unneeded, turn))) {
             failure = awaitCompletion(
                     errand,
+                    Optional.of(turn),
                     "the download",
                     TIMEOUT,
                     line -> progress.accept(
@@ -143,7 +161,7 @@ final class SourceFetcher {
         return failure;
     }
 
-    /// Asks a repository for the newest commit of a branch.
+    /// Asks a repository for the newest commit of a branch. A lookup is small and frequent, so it needs no turn.
     String findCommit(App app, String address, String branch, Duration timeout)
             throws IOException, InterruptedException {
         String name = "find-commit.sh";
@@ -152,8 +170,9 @@ final class SourceFetcher {
                 endpoint,
                 app,
                 List.of("sh", launcher.directory(id).resolve(name).toString(), address, branch),
-                Map.of(name, LOOKUP_SCRIPT, BackgroundWorkloads.QUIET_FILE, "")))) {
-            Optional<String> failure = awaitCompletion(lookup, "the lookup", timeout, _ -> {});
+                Map.of(name, LOOKUP_SCRIPT, BackgroundWorkloads.QUIET_FILE, ""),
+                MAX_MEMORY_BYTES))) {
+            Optional<String> failure = awaitCompletion(lookup, Optional.empty(), "the lookup", timeout, _ -> {});
             if (failure.isPresent()) throw new IOException(failure.get());
             String commit = lastOutputLine(lookup);
             if (!Source.isCommit(commit)) throw new IOException("expected a commit ID, but received: " + commit);
@@ -163,7 +182,8 @@ final class SourceFetcher {
         }
     }
 
-    private LaunchSpec spec(SessionId id, Endpoint endpoint, App app, Source source, Path target, List<Path> unneeded) {
+    private LaunchSpec spec(
+            SessionId id, Endpoint endpoint, App app, Source source, Path target, List<Path> unneeded, Turn turn) {
         List<String> command = new ArrayList<>(List.of(
                 "sh",
                 launcher.directory(id).resolve("fetch").toString(),
@@ -174,27 +194,50 @@ final class SourceFetcher {
         command.addAll(source.prepare());
         String markers = unneeded.stream().map(old -> markerFile(old) + "\n").collect(Collectors.joining());
         return spec(
-                id, endpoint, app, command, Map.of("fetch", SCRIPT, "unneeded", markers, "folder", source.folder()));
+                id,
+                endpoint,
+                app,
+                command,
+                Map.of("fetch", SCRIPT, "unneeded", markers, "folder", source.folder()),
+                turn.chooseLimit(MAX_MEMORY_BYTES));
     }
 
     private static LaunchSpec spec(
-            SessionId id, Endpoint endpoint, App app, List<String> command, Map<String, String> files) {
+            SessionId id,
+            Endpoint endpoint,
+            App app,
+            List<String> command,
+            Map<String, String> files,
+            long memoryBytes) {
         Map<String, String> environment = new HashMap<>(app.environment());
         BackgroundWorkloads.proxies(System.getenv()).forEach(environment::putIfAbsent);
-        return new LaunchSpec(id, Role.ITSELF.of(app.id().value()), command, environment, "", endpoint, files, LIMITS);
+        return new LaunchSpec(
+                id,
+                Role.ITSELF.of(app.id().value()),
+                command,
+                environment,
+                "",
+                endpoint,
+                files,
+                new ResourceLimits(CPU_SHARE, 0, memoryBytes));
     }
 
     private Optional<String> awaitCompletion(
-            RunningWorkload errand, String activity, Duration timeout, Consumer<String> output)
+            RunningWorkload errand, Optional<Turn> turn, String activity, Duration timeout, Consumer<String> output)
             throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         while (errand.status() instanceof WorkloadStatus.Alive) {
             if (System.nanoTime() - startNanos > timeout.toNanos())
                 return Optional.of(activity + " timed out after " + timeout.toMinutes() + " min; last output: "
                         + lastOutputLine(errand));
+            if (turn.isPresent() && turn.get().mustStop(errand))
+                return Optional.of(BackgroundQueue.shortage().text());
             output.accept(lastOutputLine(errand));
             Thread.sleep(POLL_INTERVAL);
         }
+        if (errand.status().equals(new WorkloadStatus.Exited(KILLED))
+                && turn.filter(Turn::isLimitLowered).isPresent())
+            return Optional.of(BackgroundQueue.shortage().text());
         return errand.status() instanceof WorkloadStatus.Exited(var status) && status == 0
                 ? Optional.empty()
                 : Optional.of(sanitize(reason(lines(errand))));

@@ -17,10 +17,12 @@ import org.carrel.base.AlertType;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.config.MachineSize;
 import org.carrel.domain.idle.SleepRules;
 import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.node.BackgroundPlan;
 import org.carrel.domain.node.ChargePlan;
 import org.carrel.domain.node.Estimates;
 import org.carrel.domain.node.MeasuredUse;
@@ -35,11 +37,13 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.launch.MemoryControl;
+import org.carrel.launch.MemoryRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Measures what the sessions use, reports their charges to the event loop, and puts idle sessions to sleep when the
-/// node needs room (docs/adr/0099). This class runs on the thread of `SessionMonitor`, except for its alerts.
+/// node needs room (docs/adr/0099). This class runs on the thread of `SessionMonitor`, except for its alerts
+/// and the methods for `BackgroundQueue`.
 final class UseMeter implements AlertSource {
     private static final Logger log = LoggerFactory.getLogger(UseMeter.class);
     private static final AlertType PRESSURE = AlertType.warning(
@@ -62,7 +66,8 @@ final class UseMeter implements AlertSource {
     private final SleepMonitor sleep;
     private final MemoryEstimator estimator;
 
-    private Optional<MemoryControl> control = Optional.empty();
+    private volatile Optional<MemoryControl> control = Optional.empty();
+    private volatile long usableBytes;
     private long measuredVersion;
     private long leftoverBytes;
     private long pausedUntilNanos = System.nanoTime();
@@ -104,6 +109,36 @@ final class UseMeter implements AlertSource {
             measure(control.get());
     }
 
+    BackgroundPlan.Memory memoryForBackground() {
+        long capacity = agentContext.settings().capacity().total().memoryBytes();
+        if (usableBytes == 0) {
+            MachineSize machine = MachineSize.detect();
+            usableBytes =
+                    MemoryRules.capBytes(Math.max(capacity, machine.defaultCapacityBytes(true)), machine.memoryBytes());
+        }
+        return new BackgroundPlan.Memory(
+                usableBytes,
+                capacity,
+                eventLoop.state().loadWithoutBackground().committed().memoryBytes(),
+                control.map(it -> it.cappedUse().residentBytes()).orElseGet(this::sampledBytes),
+                control.map(it -> SleepRules.roomBytes(it.swap())).orElse(0L));
+    }
+
+    /// A seat has no memory of its own, and an engine's sessions run on other machines.
+    private long sampledBytes() {
+        return views.current().samples().entrySet().stream()
+                .filter(it -> agentContext
+                        .handleOf(it.getKey())
+                        .flatMap(handle -> agentContext.capability(handle, MemoryControl.class))
+                        .isPresent())
+                .mapToLong(it -> it.getValue().memoryBytes())
+                .sum();
+    }
+
+    void chargeBackground(long bytes) {
+        eventLoop.chargeBackground(bytes);
+    }
+
     private void findControl(Stream<MemoryControl> candidates) {
         if (agentContext.settings().capacity().overcommits())
             control = candidates.filter(MemoryControl::canCap).findFirst();
@@ -113,7 +148,9 @@ final class UseMeter implements AlertSource {
         NodeLoad load = load();
         Resources charged =
                 load.committed().plus(load.overcommit().map(Overcommit::warm).orElse(Resources.NONE));
-        return load.exceedsCapacity() || machine.cappedUse().residentBytes() > charged.memoryBytes();
+        return load.exceedsCapacity()
+                || machine.cappedUse().residentBytes()
+                        > charged.memoryBytes() - eventLoop.state().backgroundBytes();
     }
 
     private void measure(MemoryControl machine) throws InterruptedException {
@@ -158,7 +195,8 @@ final class UseMeter implements AlertSource {
     private void crowdOut(ChargePlan plan, View view, List<Reading> readings, MemoryControl machine) {
         NodeState state = eventLoop.state();
         Set<SessionId> inTheWay = new HashSet<>(plan.sleepersInTheWay(
-                state.load(),
+                // No session ends because of a build or a run.
+                state.loadWithoutBackground(),
                 state.reservedCharges(),
                 state.waitingCharges(agentContext.now()),
                 id -> view.session(id).filter(Session::isExpendable).isPresent()));

@@ -20,6 +20,7 @@ import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.root.Directories;
+import org.carrel.session.agent.BackgroundQueue;
 import org.carrel.session.agent.BranchCommits;
 import org.carrel.session.agent.CheckoutStatus;
 import org.carrel.session.agent.DownloadingAppCatalog;
@@ -59,7 +60,8 @@ class BranchFollowerTest {
                 _ -> Optional.empty(),
                 Map.of(),
                 Optional.empty(),
-                directory));
+                directory,
+                new BackgroundQueue()));
         follower = closer.add(
                 new BranchFollower(new LocalBranches(NODE, true, sources, store), this::report, _ -> {}, clock));
     }

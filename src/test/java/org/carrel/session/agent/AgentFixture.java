@@ -151,6 +151,7 @@ public final class AgentFixture implements AutoCloseable {
                 time,
                 new LaunchExtensions(extras, Authors.NONE, steps),
                 users.statuses,
+                new BackgroundQueue(),
                 failpoint);
     }
 

@@ -73,7 +73,8 @@ class DownloadingAppCatalogTest {
                 app -> Optional.empty(),
                 Map.of(),
                 Optional.empty(),
-                temporary.resolve("notes"));
+                temporary.resolve("notes"),
+                new BackgroundQueue());
     }
 
     private ProcessLauncher launcher() throws IOException {

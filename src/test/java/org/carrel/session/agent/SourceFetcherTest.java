@@ -56,7 +56,7 @@ class SourceFetcherTest {
     void open() throws Exception {
         Path run = temporary.resolve("r");
         launcher = ProcessLauncher.ofOneUid(Directories.below(temporary.resolve("state"), run));
-        sourceFetcher = SourceFetcher.open(launcher, temporary.resolve("notes"));
+        sourceFetcher = SourceFetcher.open(launcher, temporary.resolve("notes"), new BackgroundQueue());
         Path packed = Files.createDirectories(temporary.resolve("packed/show-1.0"));
         Files.writeString(packed.resolve("app.txt"), "first");
         archive = temporary.resolve("show.tar.gz");

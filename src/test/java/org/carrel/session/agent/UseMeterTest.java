@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.config.MachineSize;
 import org.carrel.config.catalog.AppCatalog;
@@ -29,6 +30,8 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.StartResult;
 import org.carrel.support.Await;
+import org.carrel.support.Needs;
+import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests admission on a node that has room for one session's demand, or for the use of three sessions.
 class UseMeterTest {
     private static final long MIB = 1L << 20;
+    private static final long MORE_THAN_ANY_MACHINE = 1L << 50;
 
     private final FakeSwap swap = new FakeSwap();
     private AgentFixture fixture;
@@ -63,6 +67,49 @@ class UseMeterTest {
     void close() throws Exception {
         agent.close();
         fixture.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void background_work_takes_capacity_only_while_it_uses_memory(boolean canCap) throws Exception {
+        swap.canCap = canCap;
+        restart();
+        try (var turn = agent.background().newTurn()) {
+            assertThat(turn.await(Duration.ZERO)).isTrue();
+            assertThat(turn.mustStop(MORE_THAN_ANY_MACHINE)).isTrue();
+            assertThat(fixture.start(agent, "ada", "desk")).isInstanceOf(StartResult.Full.class);
+        }
+        start("ada");
+    }
+
+    @Test
+    void background_work_starts_in_order_on_a_full_node() throws Exception {
+        swap.cappedUse = new MemoryUse(MORE_THAN_ANY_MACHINE, 0);
+        var turns = Stream.generate(agent.background()::newTurn).limit(4).toList();
+        turns.getFirst().resume();
+        for (var turn : turns.subList(1, 4))
+            assertThat(turn.await(Duration.ZERO)).isFalse();
+        turns.get(1).close();
+        turns.getFirst().close();
+        assertThat(turns.get(3).await(Duration.ZERO)).isFalse();
+        assertThat(turns.get(2).await(Duration.ZERO)).isTrue();
+    }
+
+    @Test
+    @Needs(Thing.PERL)
+    void an_install_command_waits_visibly_and_stops_when_memory_runs_out(@TempDir Path logs) throws Exception {
+        swap.cappedUse = new MemoryUse(MORE_THAN_ANY_MACHINE, 0);
+        var other = agent.background().newTurn();
+        other.resume();
+        var install = ServiceInstallation.start(
+                fixture.apps.values().iterator().next().app(),
+                List.of("perl", "-e", "vec($data, 2e8, 8) = 1; sleep 20"),
+                logs,
+                agent.background());
+        Await.until("it waits", () -> install.outputSince(0).lines().contains(BackgroundQueue.waitingLine()));
+        other.close();
+        Await.until("it ends", install::isFinished);
+        assertThat(install.failure()).contains(BackgroundQueue.shortage().text());
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Renderer;
 import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.session.agent.BackgroundQueue;
 
 /// Monitors one build job until it ends, and copies the job's output to the build log. The job is untrusted, so this
 /// class enforces the limits that the kernel does not.
@@ -76,6 +77,7 @@ final class BuildJobMonitor {
                             description + " was stopped because the server's disk is full; contact an administrator");
                 if (polls % MEMORY_CHECK_INTERVAL.dividedBy(POLL_INTERVAL) == 0
                         && job.usage().pssBytes() > rules.builds().memoryBytes()) throw memoryLimitExceeded();
+                if (context.turn().mustStop(job)) throw shortage();
                 Thread.sleep(POLL_INTERVAL);
             }
             read(output);
@@ -85,7 +87,8 @@ final class BuildJobMonitor {
         int status = job.status() instanceof WorkloadStatus.Exited(var exitStatus) ? exitStatus : KILLED;
         if (status == 0) return;
         if (status == FILE_TOO_LARGE || outputMatches(DISK)) throw limitExceeded("the disk space limit", "size");
-        if (status == KILLED || outputMatches(MEMORY)) throw memoryLimitExceeded();
+        if (status == KILLED || outputMatches(MEMORY))
+            throw context.turn().isLimitLowered() ? shortage() : memoryLimitExceeded();
         throw new JobFailure(description + " failed: " + BuildDiagnosis.of(List.copyOf(last)));
     }
 
@@ -113,6 +116,10 @@ final class BuildJobMonitor {
 
     private boolean outputMatches(Pattern pattern) {
         return last.stream().anyMatch(pattern.asPredicate());
+    }
+
+    private static PublishRefusal shortage() {
+        return new PublishRefusal(503, BackgroundQueue.shortage());
     }
 
     private PublishRefusal memoryLimitExceeded() {

@@ -31,11 +31,12 @@ import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.ReleaseFiles;
 import org.carrel.feature.publishing.service.ReleaseInstaller;
 import org.carrel.feature.publishing.service.Renderer;
+import org.carrel.session.agent.BackgroundQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Queues and executes this node's runs. The queue is separate from that of builds, so that runs never delay a
-/// deployment. Closing leaves the processes running, and the next Carrel process continues to follow them.
+/// Queues and executes this node's runs. The queue is separate from that of builds, so that runs delay a deployment
+/// only if memory is short. Closing leaves the processes running, and the next Carrel process continues to follow them.
 public final class LocalRuns implements RunExecutor, AutoCloseable {
     public static final int MAX_CONCURRENT = 4;
     public static final int MAX_PER_PUBLISHER = 2;
@@ -67,7 +68,8 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
             ReleaseFiles files,
             ReleaseInstaller installer,
             PublishPeers others,
-            InstantSource time) {}
+            InstantSource time,
+            BackgroundQueue background) {}
 
     /// Continues the runs of the previous Carrel process.
     public static LocalRuns open(Parts parts) throws IOException {
@@ -173,6 +175,7 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
         try {
             result = execute(run);
         } finally {
+            run.releaseMemory();
             leave(run);
         }
         if (result.output().isPresent()) run.distribute(result.output().get());
@@ -196,6 +199,7 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
             if (!run.isLaunched()) {
                 awaitTurn(run);
                 run.prepare();
+                run.awaitMemory();
             }
             enter(run);
             return run.succeed(run.execute(this::requireOpen));
@@ -212,6 +216,7 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
     }
 
     private synchronized void awaitTurn(RunProcess run) throws PublishRefusal, InterruptedException {
+        if (!admitted().contains(run)) run.note("Waiting for other runs on this server to finish.");
         while (!admitted().contains(run)) {
             run.requireWanted();
             wait(QUEUE_CHECK_INTERVAL.toMillis());

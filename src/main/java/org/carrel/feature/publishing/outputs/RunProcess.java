@@ -30,16 +30,18 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.ReleaseDistribution;
 import org.carrel.feature.publishing.service.ReleaseFiles;
 import org.carrel.feature.publishing.service.Renderer;
+import org.carrel.session.agent.BackgroundQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The steps of one run on this node. One thread calls them in order.
 final class RunProcess {
     private static final Logger log = LoggerFactory.getLogger(RunProcess.class);
-    private static final Duration DOWNLOAD_WAIT = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final LocalRuns.Parts parts;
     private final RunJournal journal;
+    private final BackgroundQueue.Turn turn;
     private final String job;
     private final Instant acceptedAt;
     private volatile BuildContext context;
@@ -53,16 +55,20 @@ final class RunProcess {
         this.job = job;
         this.acceptedAt = acceptedAt;
         this.pending = pending;
-        this.context = contextOf(pending, parts.files());
+        this.turn = parts.background().newTurn();
+        this.context = contextOf(pending, parts.files(), turn);
         this.phase = pending.launch().isPresent() ? RunExecutor.Phase.RUNNING : RunExecutor.Phase.QUEUED;
-        if (pending.launch().isPresent()) parts.environment().resume(job);
+        if (pending.launch().isPresent()) {
+            parts.environment().resume(job);
+            turn.resume();
+        }
     }
 
-    private static BuildContext contextOf(Pending pending, ReleaseFiles files) {
+    private static BuildContext contextOf(Pending pending, ReleaseFiles files, BackgroundQueue.Turn turn) {
         Map<String, SecretValue> secrets = pending.variables().values();
         // The time limit is enforced by `requireWanted`.
         return new BuildContext(
-                pending.version().bundle(), secrets, Instant.MAX, files, new BuildLog(secrets.values()));
+                pending.version().bundle(), secrets, Instant.MAX, files, new BuildLog(secrets.values()), turn);
     }
 
     UserId publisher() {
@@ -110,11 +116,25 @@ final class RunProcess {
     void prepare() throws PublishRefusal, IOException, InterruptedException {
         Release release = pending.version().release().orElseThrow();
         parts.archives().fetch(context.bundle());
-        while (!parts.installer().awaitDownload(release, DOWNLOAD_WAIT)) requireWanted();
+        while (!parts.installer().awaitDownload(release, CHECK_INTERVAL)) requireWanted();
         parts.files().tree(context.bundle());
         for (InstalledPackage one : parts.files().packages(release))
             if (one.archive().isPresent()) parts.files().tree(one.archive().get());
         requireWanted();
+    }
+
+    void awaitMemory() throws PublishRefusal, InterruptedException {
+        if (!turn.await(Duration.ZERO)) note(BackgroundQueue.waitingLine());
+        while (!turn.await(CHECK_INTERVAL)) requireWanted();
+        requireWanted();
+    }
+
+    void releaseMemory() {
+        turn.close();
+    }
+
+    void note(String line) {
+        context.log().info(line);
     }
 
     /// Starts the process unless an earlier Carrel process did, and returns the stored output.
@@ -166,7 +186,7 @@ final class RunProcess {
         if (app.isEmpty()) return;
         if (app.get().deleted()) throw PublishRefusal.conflict(RunResult.CANCELED);
         pending = pending.with(pending.variables().merged(app.get().variables()));
-        context = contextOf(pending, parts.files());
+        context = contextOf(pending, parts.files(), turn);
     }
 
     private void launch() throws PublishRefusal, IOException, InterruptedException {

@@ -27,6 +27,7 @@ import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
+import org.carrel.session.agent.BackgroundQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,9 +59,14 @@ public final class BuildRunner implements AutoCloseable {
             JobEnvironment environment,
             PublishPeers others,
             PublishingRules rules,
-            InstantSource time) {}
+            InstantSource time,
+            BackgroundQueue background) {}
 
-    /// A build, or its part that needs a permit.
+    /// The part of a build that must wait for its turn.
+    private interface AdmittedWork {
+        Release run(BuildContext context) throws PublishRefusal, IOException, InterruptedException;
+    }
+
     private interface Work {
         Release run() throws PublishRefusal, IOException, InterruptedException;
     }
@@ -166,8 +172,8 @@ public final class BuildRunner implements AutoCloseable {
         for (String name : app.variables().removedSince(before))
             buildLog.info("The variable " + name + " was removed.");
         Release release = version.requirements().runsCode()
-                ? withPermit(codePermits, context, () -> buildWithKey(deployment.id(), app, version, context))
-                : withPermit(filePermits, context, () -> parts.toolchain().build(context));
+                ? whenAdmitted(true, context, it -> buildWithKey(deployment.id(), app, version, it))
+                : whenAdmitted(false, context, parts.toolchain()::build);
         if (!release.isStatic()) {
             buildLog.info("Starting the app once to check that it responds.");
             parts.trial().run(app, deployment, release, buildLog);
@@ -190,10 +196,8 @@ public final class BuildRunner implements AutoCloseable {
             throws PublishRefusal, IOException, InterruptedException {
         BuildContext context = context(request.bundle(), Map.of(), buildLog);
         buildLog.info("Building the environment on " + parts.me() + ".");
-        Release built = withPermit(
-                codePermits,
-                context,
-                () -> parts.toolchain().buildEnvironment(context, request.language(), request.version()));
+        Release built = whenAdmitted(
+                true, context, it -> parts.toolchain().buildEnvironment(it, request.language(), request.version()));
         // The app's users can read a release's files, and the uploaded file may contain a repository's password.
         byte[] runtime = Json.bytes(new TreeMap<>(built.runtime()));
         Release release = new Release(
@@ -203,26 +207,43 @@ public final class BuildRunner implements AutoCloseable {
     }
 
     private BuildContext context(Digest bundle, Map<String, SecretValue> secrets, BuildLog buildLog) {
-        Instant deadline = parts.time().instant().plus(parts.rules().builds().timeout());
-        return new BuildContext(bundle, secrets, deadline, parts.files(), buildLog);
+        return new BuildContext(
+                bundle,
+                secrets,
+                nextDeadline(),
+                parts.files(),
+                buildLog,
+                parts.background().newTurn());
     }
 
-    private Release withPermit(Semaphore permits, BuildContext context, Work work)
-            throws PublishRefusal, IOException, InterruptedException {
-        if (permits.availablePermits() == 0) context.log().info("Waiting for other builds on this server to finish.");
-        if (!permits.tryAcquire(parts.rules().builds().timeout().toMillis(), TimeUnit.MILLISECONDS))
-            throw new PublishRefusal(
-                    503,
-                    Message.of(
-                            "publish.queue-timeout",
-                            "the build timed out while waiting for other builds to finish; publish again later"));
+    private Instant nextDeadline() {
+        return parts.time().instant().plus(parts.rules().builds().timeout());
+    }
 
-        try {
+    /// The time limit applies separately to the wait and to the work.
+    private Release whenAdmitted(boolean runsCode, BuildContext context, AdmittedWork work)
+            throws PublishRefusal, IOException, InterruptedException {
+        Semaphore permits = runsCode ? codePermits : filePermits;
+        if (permits.availablePermits() == 0) context.log().info("Waiting for other builds on this server to finish.");
+        if (!permits.tryAcquire(parts.rules().builds().timeout().toMillis(), TimeUnit.MILLISECONDS)) throw queueTimeout();
+        try (BackgroundQueue.Turn turn = context.turn()) {
             parts.archives().fetch(context.bundle());
-            return work.run();
+            if (runsCode && !turn.await(Duration.ZERO)) {
+                context.log().info(BackgroundQueue.waitingLine());
+                if (!turn.await(Duration.between(parts.time().instant(), context.deadline()))) throw queueTimeout();
+            }
+            return work.run(context.withDeadline(nextDeadline()));
         } finally {
             permits.release();
         }
+    }
+
+    private static PublishRefusal queueTimeout() {
+        return new PublishRefusal(
+                503,
+                Message.of(
+                        "publish.queue-timeout",
+                        "the build timed out while waiting for other builds to finish; publish again later"));
     }
 
     Toolchain toolchain() {

@@ -35,7 +35,7 @@ public final class Deployments implements AutoCloseable {
     /// long enough for Carrel to restart on that node.
     static final Duration BUILDER_TIMEOUT = Duration.ofSeconds(45);
 
-    /// The time allowed in addition to the build timeout, for testing and distributing the release.
+    /// The time allowed after the wait and the build, for testing and distributing the release.
     private static final Duration EXTRA_TIME = Duration.ofMinutes(90);
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(Deployments.class);
@@ -174,7 +174,10 @@ public final class Deployments implements AutoCloseable {
     private boolean shouldGiveUp(Deployment deployment, NodeName builder, boolean isClient) {
         Instant now = parts.time().instant();
         Instant since = unresponsiveSince.computeIfAbsent(deployment.id(), _ -> now);
-        return now.isAfter(deployment.at().plus(parts.rules().builds().timeout()).plus(EXTRA_TIME))
+        return now.isAfter(deployment
+                        .at()
+                        .plus(parts.rules().builds().timeout().multipliedBy(2))
+                        .plus(EXTRA_TIME))
                 || isClient && (others().isUnreachable(builder) || now.isAfter(since.plus(BUILDER_TIMEOUT)));
     }
 

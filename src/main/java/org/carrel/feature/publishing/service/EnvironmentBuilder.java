@@ -78,7 +78,8 @@ public final class EnvironmentBuilder implements PackageBuilder {
                     .map(EnvironmentBuilder::progressOf)
                     .orElseGet(() -> failure("Carrel was restarted on server " + job.node()));
         } catch (IOException unreachable) {
-            Instant deadline = job.startedAt().plus(parts.rules().builds().timeout());
+            // The time limit applies separately to the wait and to the build.
+            Instant deadline = job.startedAt().plus(parts.rules().builds().timeout().multipliedBy(2));
             if (parts.others().isUnreachable(job.node())
                     || parts.time().instant().isAfter(deadline))
                 return failure("the server " + job.node() + " stopped responding");

@@ -25,6 +25,7 @@ import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
+import org.carrel.session.agent.BackgroundQueue;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestContent;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +54,8 @@ class BuildJobRunnerTest {
                 launcher,
                 new ToolDirectory(directory),
                 Map.of(),
-                new BuildContext(BUNDLE, secrets, Instant.MAX, files, new BuildLog(List.of())),
+                new BuildContext(
+                        BUNDLE, secrets, Instant.MAX, files, new BuildLog(List.of()), new BackgroundQueue().newTurn()),
                 PublishingRules.DEFAULT,
                 clock);
     }

@@ -48,6 +48,7 @@ import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.session.StartResult;
+import org.carrel.session.agent.BackgroundQueue;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestJoins;
@@ -478,7 +479,13 @@ class ContentKeysTest {
         AppVersion version = app().history().live().orElseThrow();
         Map<String, SecretValue> own =
                 Stream.of(ownVariables).collect(Collectors.toMap(it -> it, _ -> new SecretValue("own")));
-        var context = new BuildContext(version.bundle(), own, Instant.MAX, node.files, new BuildLog(List.of()));
+        var context = new BuildContext(
+                version.bundle(),
+                own,
+                Instant.MAX,
+                node.files,
+                new BuildLog(List.of()),
+                new BackgroundQueue().newTurn());
         return environment.start(job, report, version, parameters, context).secrets().entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().value()));
     }

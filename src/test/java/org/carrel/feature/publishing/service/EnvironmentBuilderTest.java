@@ -66,6 +66,28 @@ class EnvironmentBuilderTest {
     }
 
     @Test
+    void waiting_does_not_use_up_the_time_limit() throws Exception {
+        cluster.buildLatch = new CountDownLatch(1);
+        start();
+        start();
+        Await.until("two builds run", () -> cluster.deadlines.size() == 2);
+        var queued = start();
+        Await.until(
+                "the third build waits",
+                () -> cluster.node(1)
+                        .environments
+                        .progress(queued, 0, Duration.ZERO)
+                        .lines()
+                        .toString()
+                        .contains("Waiting"));
+        cluster.clock.advance(Duration.ofMinutes(5));
+        cluster.buildLatch.countDown();
+        resultOf(queued);
+        assertThat(cluster.deadlines.getLast())
+                .isEqualTo(cluster.deadlines.getFirst().plus(Duration.ofMinutes(5)));
+    }
+
+    @Test
     void another_node_gets_the_packages_but_not_the_uploaded_file() throws Exception {
         Path directory = useOnSecondNode();
         assertThat(directory.resolve("r-4.2/tides/DESCRIPTION")).exists();

@@ -65,6 +65,7 @@ import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Requirements;
 import org.carrel.session.StartResult;
+import org.carrel.session.agent.BackgroundQueue;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
@@ -95,6 +96,8 @@ final class PublishingFixture implements AutoCloseable {
     final AtomicInteger installed = new AtomicInteger();
     /// The kind of every uploaded bundle.
     volatile String mode = "shiny";
+    /// The deadlines of the environment builds that have started.
+    final List<Instant> deadlines = new CopyOnWriteArrayList<>();
     /// Builds block until this latch is released.
     volatile CountDownLatch buildLatch = new CountDownLatch(0);
     /// The setting `publishing.visitors`, which a node reads when it starts.
@@ -235,7 +238,8 @@ final class PublishingFixture implements AutoCloseable {
                             (_, _, _, _, context) -> context,
                             others,
                             rules,
-                            clock)));
+                            clock,
+                            new BackgroundQueue())));
             environments = new EnvironmentBuilder(
                     new EnvironmentBuilder.Parts(true, archives, files, installer, others, rules, clock));
             var releases = new PublishedReleases(new PublishedReleases.Parts(appStore, files, installer, others, true));
@@ -423,6 +427,7 @@ final class PublishingFixture implements AutoCloseable {
         @Override
         public Release buildEnvironment(BuildContext context, Language language, Optional<String> version)
                 throws IOException, InterruptedException, PublishRefusal {
+            deadlines.add(context.deadline());
             buildLatch.await();
             var tides = new InstalledPackage("tides", "1.0", KEY, Optional.of(install()));
             return new Release(

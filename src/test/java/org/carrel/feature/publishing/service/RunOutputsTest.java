@@ -69,6 +69,7 @@ import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.session.StartResult;
+import org.carrel.session.agent.BackgroundQueue;
 import org.carrel.support.Await;
 import org.carrel.support.TarGz;
 import org.junit.jupiter.api.AfterEach;
@@ -562,7 +563,8 @@ class RunOutputsTest {
                 node.files,
                 node.service.installer(),
                 node.others,
-                lab.clock));
+                lab.clock,
+                new BackgroundQueue()));
     }
 
     private void openOutputs() {
