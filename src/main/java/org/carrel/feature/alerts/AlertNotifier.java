@@ -14,13 +14,14 @@ import java.util.stream.Stream;
 import org.carrel.cluster.claim.ClusterJob;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.view.MinimumVersion;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 
 /// Notifies administrators of lasting alerts (ADR 95). Each node stores a report of its problems. For each recipient,
-/// one gateway compares all reports with what the recipient already knows, and sends the difference. This class is not
-/// thread-safe.
+/// one gateway compares all reports with what the recipient already knows, and sends the difference. Outages are not
+/// stored, because an agent must be able to report that the only gateway is down. This class is not thread-safe.
 final class AlertNotifier {
     /// A node that has left the cluster may only be restarting, so its problems are not resolved before this time.
     static final Duration DEPARTURE_GRACE = Duration.ofMinutes(15);
@@ -32,6 +33,7 @@ final class AlertNotifier {
     private final ReplicatedMap<NotifiedProblems> notified;
     private final List<Recipient> recipients;
     private final LastingProblems lasting;
+    private final NodeOutageDetector outages = new NodeOutageDetector();
     private final Map<String, Instant> departedSince = new HashMap<>();
 
     AlertNotifier(NodeName me, URI portal, ReplicatedStore store, List<Recipient> recipients, Instant now)
@@ -47,8 +49,9 @@ final class AlertNotifier {
 
     /// Must be called periodically.
     void update(AlertPoller.Result poll, View view, Instant now) throws IOException, InterruptedException {
+        sendOutages(view, now);
         List<Recipient> available = recipients.stream()
-                .filter(it -> store.isGateway() && it.isAvailable(now))
+                .filter(it -> store.isGateway() && it.wantsAlerts && it.isAvailable(now))
                 .toList();
         report(lasting.update(poll, now), available.stream().map(it -> it.id).toList(), now);
         if (!store.isGateway()) return;
@@ -57,6 +60,7 @@ final class AlertNotifier {
         List<ReportedProblem> current = problemsOf(members);
         List<ReportedProblem> uncertain = problemsOf(recentlyDeparted(members, now));
         for (Recipient recipient : recipients) {
+            if (!recipient.wantsAlerts) continue;
             NotifiedProblems known = notified.get(recipient.id).orElse(NotifiedProblems.NONE);
             ProblemChanges changes = known.changesTo(
                     current.stream()
@@ -65,11 +69,37 @@ final class AlertNotifier {
                     uncertain);
             if (changes.isEmpty()) recipient.recordUpToDate();
             else if (available.contains(recipient)
-                    && isSender(recipient, view)
+                    && isSender(recipient, responding(view).filter(it -> offers(it, recipient)))
                     && recipient.sendIfDue(changes.notification(me, portal), now))
                 // A full disk is a likely subject of the message, and must not make this node repeat it.
                 notified.enforce(recipient.id, _ -> known.after(changes));
         }
+    }
+
+    private void sendOutages(View view, Instant now) throws InterruptedException {
+        for (NodeOutageDetector.Event event : outages.check(view, now))
+            for (Recipient recipient : recipients)
+                if (sendsOutageOf(event.node(), recipient, view)) recipient.enqueue(Notification.of(event));
+        for (Recipient recipient : recipients) recipient.sendQueued(now);
+    }
+
+    /// A node does not know of its own outage, so one of the others sends. Agents send only if no gateway can.
+    private boolean sendsOutageOf(NodeName subject, Recipient recipient, View view) {
+        List<OtherNode> witnesses =
+                responding(view).filter(it -> !it.name().equals(subject)).toList();
+        // COMPAT(0.17.0): older nodes send an outage if their name sorts first, and expect the same of this node.
+        if (MinimumVersion.V0_18.isMissedByANode(view))
+            return witnesses.stream()
+                    .noneMatch(it -> it.state() == OtherNode.State.UP
+                            && it.name().value().compareTo(me.value()) < 0);
+        List<OtherNode> gateways = witnesses.stream()
+                .filter(it -> it.hint()
+                        .filter(hint -> hint.roles().contains("gateway"))
+                        .isPresent())
+                .toList();
+        return store.isGateway()
+                ? isSender(recipient, gateways.stream())
+                : gateways.isEmpty() && isSender(recipient, witnesses.stream());
     }
 
     /// Empties the report of a node that no longer has notifications configured, so that no gateway relies on it.
@@ -106,14 +136,18 @@ final class AlertNotifier {
                 .toList();
     }
 
-    /// The sender is one of the responding nodes that offer to notify the recipient. COMPAT(0.10.0): Agents and nodes
-    /// of earlier versions offer nothing.
-    private boolean isSender(Recipient recipient, View view) {
-        Stream<NodeName> others = view.others().values().stream()
-                .filter(it -> it.state() != OtherNode.State.UNREACHABLE)
-                .map(OtherNode::name)
-                .filter(it -> reportOf(it).recipients().contains(recipient.id));
-        List<NodeName> candidates = Stream.concat(Stream.of(me), others).toList();
+    private static Stream<OtherNode> responding(View view) {
+        return view.others().values().stream().filter(it -> it.state() != OtherNode.State.UNREACHABLE);
+    }
+
+    /// COMPAT(0.10.0): Agents and nodes of earlier versions offer nothing.
+    private boolean offers(OtherNode node, Recipient recipient) {
+        return reportOf(node.name()).recipients().contains(recipient.id);
+    }
+
+    private boolean isSender(Recipient recipient, Stream<OtherNode> others) {
+        List<NodeName> candidates =
+                Stream.concat(Stream.of(me), others.map(OtherNode::name)).toList();
         return ClusterJob.of("alerts", recipient.id).rank(candidates).getFirst().equals(me);
     }
 

@@ -30,17 +30,18 @@ public final class AlertsFeature implements Feature {
     @Override
     public Startup open(NodeContext node) throws IOException {
         NotifySettings settings = node.settings.of(NotifySettings.SECTION);
-        List<Channel> channels = new ArrayList<>();
         List<Recipient> recipients = new ArrayList<>();
-        settings.webhook().ifPresent(address -> {
-            channels.add(new Webhook(address, settings.format()));
-            if (settings.webhookAlerts())
-                recipients.add(new Recipient("notify.webhook", address.toString(), channels.getLast()));
-        });
+        if (settings.webhookAlerts() || node.clusterKey.isPresent())
+            settings.webhook()
+                    .ifPresent(address -> recipients.add(new Recipient(
+                            "notify.webhook",
+                            address.toString(),
+                            settings.webhookAlerts(),
+                            new Webhook(address, settings.format()))));
         // Use one channel per recipient, so that an invalid address does not block the others.
         node.mail.ifPresent(queue -> settings.mail().forEach(to -> {
-            channels.add(notification -> queue.send(new Mail(to, notification.subject(), notification.text())));
-            recipients.add(new Recipient(to.value(), to.value(), channels.getLast()));
+            Channel channel = notification -> queue.send(new Mail(to, notification.subject(), notification.text()));
+            recipients.add(new Recipient(to.value(), to.value(), true, channel));
         }));
         recipients.forEach(it -> node.extensions.provide(AlertSource.class, it));
 
@@ -52,15 +53,14 @@ public final class AlertsFeature implements Feature {
                     running.cluster()::isGateway,
                     node.time);
             running.sessions().metrics.gauges("carrel.alerts", "Current number of alerts", () -> count(poller));
-            if (!channels.isEmpty() && node.clusterKey.isPresent())
-                node.closer.add(new OutageNotifier(me, running.cluster().views, channels, node.time));
             if (recipients.isEmpty()) notifier.withdraw(node.time.instant());
             else {
+                boolean polls = recipients.stream().anyMatch(it -> it.wantsAlerts);
                 Loop loop = Loop.every(
                         "alerts",
                         POLL_INTERVAL,
                         () -> notifier.update(
-                                poller.poll(POLL_TIMEOUT),
+                                polls ? poller.poll(POLL_TIMEOUT) : new AlertPoller.Result(List.of(), true),
                                 running.cluster().views.current(),
                                 node.time.instant()));
                 node.closer.add(loop::stop);

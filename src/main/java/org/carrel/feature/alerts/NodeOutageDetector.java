@@ -13,22 +13,17 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 
-/// Detects nodes that stop responding and nodes that recover. Every node runs a detector. To avoid duplicate alerts,
-/// only one node reports the events: the reachable node whose name sorts first. This class is not thread-safe.
+/// Detects nodes that stop responding and nodes that recover. Every node runs a detector, and [AlertNotifier]
+/// chooses the node that sends. This class is not thread-safe.
 final class NodeOutageDetector {
     /// Shorter outages, such as a restart of Carrel or a quick reboot, are not reported.
     static final Duration MIN_OUTAGE = Duration.ofMinutes(1);
 
-    private final NodeName me;
     /// The nodes that have responded since this process started. Only their outages are reported, because older
     /// outages have been reported already.
     private final Set<NodeName> seenUp = new HashSet<>();
 
     private final Map<NodeName, Instant> downSince = new HashMap<>();
-
-    NodeOutageDetector(NodeName me) {
-        this.me = me;
-    }
 
     sealed interface Event {
         NodeName node();
@@ -41,7 +36,6 @@ final class NodeOutageDetector {
     }
 
     /// Checks which nodes have stopped responding or have recovered. Must be called periodically.
-    /// @return the events that this node must report
     List<Event> check(View view, Instant now) {
         List<Event> events = new ArrayList<>();
         downSince.keySet().retainAll(view.others().keySet());
@@ -59,21 +53,12 @@ final class NodeOutageDetector {
                 if (was != null) events.add(new Event.Recovered(other.name(), Duration.between(was, now)));
             }
         }
-        return isReporter(view) ? events : List.of();
+        return events;
     }
 
     private static int sessions(OtherNode node) {
         return node.hint()
                 .map(hint -> hint.sessions().size() + hint.sessionsLeftOut())
                 .orElse(0);
-    }
-
-    /// Returns whether the local node is responsible for sending alerts. A node never reports its own recovery; a
-    /// node that observed the outage does.
-    private boolean isReporter(View view) {
-        return view.others().values().stream()
-                .filter(other -> other.state() == OtherNode.State.UP)
-                .filter(other -> seenUp.contains(other.name()))
-                .noneMatch(other -> other.name().value().compareTo(me.value()) < 0);
     }
 }

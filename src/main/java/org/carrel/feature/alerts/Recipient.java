@@ -3,7 +3,9 @@ package org.carrel.feature.alerts;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +34,11 @@ final class Recipient implements AlertSource {
     private static final Duration MIN_PAUSE = Duration.ofMinutes(1);
     static final Duration MAX_PAUSE = Duration.ofMinutes(15);
 
+    private static final int MAX_QUEUED = 200;
+
     final String id;
+    final boolean wantsAlerts;
+    private final Deque<Notification> queued = new ArrayDeque<>();
     private final String name;
     private final Channel channel;
     private Optional<Instant> changedSince = Optional.empty();
@@ -42,9 +48,11 @@ final class Recipient implements AlertSource {
 
     /// @param name is shown in the log and in alerts
     /// @param address is stored only as a digest, because the URL of a webhook is a secret
-    Recipient(String name, String address, Channel channel) {
+    /// @param wantsAlerts false if the recipient receives only outages
+    Recipient(String name, String address, boolean wantsAlerts, Channel channel) {
         this.id = HexFormat.of().formatHex(Digests.sha256(address));
         this.name = name;
+        this.wantsAlerts = wantsAlerts;
         this.channel = channel;
     }
 
@@ -55,16 +63,31 @@ final class Recipient implements AlertSource {
 
     void recordUpToDate() {
         changedSince = Optional.empty();
-        hasFailed = false;
+        if (queued.isEmpty()) hasFailed = false;
+    }
+
+    /// Adds a message that is not grouped with others. A full queue drops its oldest message.
+    void enqueue(Notification notification) {
+        if (queued.size() == MAX_QUEUED) queued.removeFirst();
+        queued.add(notification);
+    }
+
+    void sendQueued(Instant now) throws InterruptedException {
+        while (!queued.isEmpty() && isAvailable(now) && send(queued.getFirst(), now)) queued.removeFirst();
     }
 
     /// @return whether the notification was delivered
     boolean sendIfDue(Notification notification, Instant now) throws InterruptedException {
         changedSince = Optional.of(changedSince.orElse(now));
         if (now.isBefore(changedSince.get().plus(GROUPING_DELAY)) || now.isBefore(pauseEnd)) return false;
+        changedSince = Optional.empty();
+        return send(notification, now);
+    }
+
+    private boolean send(Notification notification, Instant now) throws InterruptedException {
         try {
             channel.send(notification);
-            log.info("administrators notified event={} to={}", notification.event(), name);
+            log.info("administrators notified event={} node={} to={}", notification.event(), notification.node(), name);
             pause = MIN_PAUSE;
             hasFailed = false;
         } catch (IOException | RuntimeException failed) {
@@ -72,7 +95,6 @@ final class Recipient implements AlertSource {
             pause = hasFailed ? Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE)) : MIN_PAUSE;
             hasFailed = true;
         }
-        changedSince = Optional.empty();
         pauseEnd = now.plus(pause);
         return !hasFailed;
     }

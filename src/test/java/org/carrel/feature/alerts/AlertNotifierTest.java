@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
@@ -17,7 +19,6 @@ import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.node.Metadata;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
@@ -35,6 +36,8 @@ class AlertNotifierTest {
 
     private final TestClock clock = new TestClock();
     private final List<Notification> sent = new ArrayList<>();
+    /// The sender, the event and the subject of each message about an outage.
+    private final List<String> outages = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
 
     private final class Node {
@@ -45,6 +48,9 @@ class AlertNotifierTest {
         boolean hasChecked = true;
         boolean isGateway = true;
         boolean isUp = true;
+        boolean wantsAlerts = true;
+        String version = "test";
+        Instant lastSeen = clock.instant();
         boolean canSend = true;
         ReplicatedStore store;
         Recipient recipient;
@@ -58,26 +64,39 @@ class AlertNotifierTest {
 
         void restart() throws IOException {
             store = Stores.on(disk, clock);
-            recipient = new Recipient("ada", "ada@lab.example", notification -> {
+            recipient = new Recipient("ada", "ada@lab.example", wantsAlerts, notification -> {
                 if (!canSend) throw new IOException("refused");
-                sent.add(notification);
+                if (notification.event().startsWith("node-"))
+                    outages.add(name + " " + notification.event() + " " + notification.node());
+                else sent.add(notification);
             });
             notifier = new AlertNotifier(
                     name, URI.create("https://lab.example"), store, List.of(recipient), clock.instant());
             store.joinCluster(() -> isGateway);
         }
 
+        OtherNode asMember() {
+            OtherNode up = TestMembers.withVersion(number, version);
+            var hint = up.hint()
+                    .map(it -> new OtherNode.Hint(
+                            it.facts(),
+                            it.peerAddress(),
+                            it.labels(),
+                            it.apps(),
+                            List.of(),
+                            0,
+                            it.watches(),
+                            Set.of(isGateway ? "gateway" : "agent"),
+                            it.homes(),
+                            lastSeen));
+            return new OtherNode(
+                    up.id(), name, up.address(), isUp ? up.state() : OtherNode.State.UNREACHABLE, up.phi(), hint);
+        }
+
         void update() throws Exception {
             Map<NodeName, OtherNode> others = new HashMap<>();
-            for (Node other : nodes)
-                if (other != this)
-                    others.put(
-                            other.name,
-                            TestMembers.node(
-                                    other.number,
-                                    other.isUp ? OtherNode.State.UP : OtherNode.State.UNREACHABLE,
-                                    1,
-                                    Metadata.NONE));
+            for (Node other : nodes) if (other != this) others.put(other.name, other.asMember());
+            lastSeen = clock.instant();
             List<Alert> all = Stream.concat(alerts.stream(), recipient.activeAlerts().stream())
                     .toList();
             notifier.update(
@@ -100,6 +119,61 @@ class AlertNotifierTest {
 
     private List<String> subjects() {
         return sent.stream().map(Notification::subject).toList();
+    }
+
+    private void interrupt(Node node) throws Exception {
+        runMinutes(1);
+        node.isUp = false;
+        runMinutes(3);
+        node.isUp = true;
+        runMinutes(3);
+    }
+
+    @Test
+    void the_sender_of_alerts_reports_an_outage_and_the_recovery_once_each() throws Exception {
+        new Node();
+        new Node();
+        interrupt(new Node());
+        assertThat(outages).containsExactly("n2 node-silent n3", "n2 node-back n3");
+    }
+
+    @Test
+    void an_agent_reports_only_if_no_gateway_can() throws Exception {
+        new Node().isGateway = false;
+        new Node().isGateway = false;
+        interrupt(new Node());
+        interrupt(nodes.getFirst());
+        assertThat(outages)
+                .containsExactly("n2 node-silent n3", "n2 node-back n3", "n3 node-silent n1", "n3 node-back n1");
+    }
+
+    @Test
+    void beside_an_older_node_the_first_name_reports_an_outage() throws Exception {
+        new Node();
+        new Node();
+        new Node().version = "0.17.0";
+        interrupt(nodes.getLast());
+        assertThat(outages).containsExactly("n1 node-silent n3", "n1 node-back n3");
+    }
+
+    @Test
+    void undelivered_outages_raise_an_alert_and_arrive_in_order() throws Exception {
+        Node sender = new Node();
+        sender.canSend = false;
+        interrupt(new Node());
+        assertThat(sender.recipient.activeAlerts()).hasSize(1);
+        sender.canSend = true;
+        runMinutes(15);
+        assertThat(outages).containsExactly("n1 node-silent n2", "n1 node-back n2");
+    }
+
+    @Test
+    void a_recipient_of_outages_gets_no_alerts() throws Exception {
+        Node node = new Node(FULL);
+        node.wantsAlerts = false;
+        node.restart();
+        runMinutes(5);
+        assertThat(sent).isEmpty();
     }
 
     @Test

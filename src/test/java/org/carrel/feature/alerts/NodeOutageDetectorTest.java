@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
-import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
 import org.carrel.feature.alerts.NodeOutageDetector.Event;
 import org.carrel.support.TestMembers;
@@ -20,21 +19,19 @@ class NodeOutageDetectorTest {
     private static final Instant NOON = Instant.parse("2026-12-01T12:00:00Z");
     private static final Instant LATER = NOON.plus(NodeOutageDetector.MIN_OUTAGE);
 
-    private final NodeOutageDetector first = new NodeOutageDetector(new NodeName("n1"));
-    private final NodeOutageDetector second = new NodeOutageDetector(new NodeName("n2"));
+    private final NodeOutageDetector first = new NodeOutageDetector();
+    private final NodeOutageDetector second = new NodeOutageDetector();
 
     @Test
-    void only_one_node_reports_an_outage_and_the_recovery_once_each() {
+    void reports_an_outage_and_the_recovery_once_each() {
         see(up(1), up(2), up(3));
         OtherNode unreachable = TestMembers.unreachable(3, NOON);
         assertThat(first.check(view(up(2), unreachable), LATER.minusMillis(1))).isEmpty();
         Event expected = new Event.Down(unreachable.name(), NOON, 0);
         assertThat(first.check(view(up(2), unreachable), LATER)).containsExactly(expected);
         assertThat(first.check(view(up(2), unreachable), LATER)).isEmpty();
-        assertThat(second.check(view(up(1), unreachable), LATER)).isEmpty();
         assertThat(first.check(view(up(2), up(3)), LATER))
                 .containsExactly(new Event.Recovered(unreachable.name(), Duration.between(NOON, LATER)));
-        assertThat(second.check(view(up(1), up(3)), LATER)).isEmpty();
     }
 
     @Test

@@ -8,20 +8,21 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.node.Metadata;
-import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.Stores;
+import org.carrel.support.TestClock;
 import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
-class OutageNotifierTest {
+class WebhookTest {
     private final FakeAgent agent = FakeAgent.withApps();
     private final List<String> posted = new CopyOnWriteArrayList<>();
 
@@ -36,17 +37,18 @@ class OutageNotifierTest {
         });
         server.start();
         URI hook = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/hook");
-        InstantSource time = () -> FakeAgent.NOW.plus(NodeOutageDetector.MIN_OUTAGE);
-        agent.putMember(TestMembers.node(2, OtherNode.State.UP, 1, Metadata.NONE));
-        try (OutageNotifier notifier = new OutageNotifier(
-                FakeAgent.NODE,
-                agent,
-                List.of(new Webhook(hook, WebhookFormat.of(hook))),
-                time,
-                Duration.ofMillis(10))) {
-            Await.until("it has looked", () -> notifier.checkCount() > 0);
+        Instant now = FakeAgent.NOW.plus(NodeOutageDetector.MIN_OUTAGE);
+        var recipient = new Recipient("hook", hook.toString(), false, new Webhook(hook, WebhookFormat.of(hook)));
+        var poll = new AlertPoller.Result(List.of(), true);
+        try {
+            var notifier = new AlertNotifier(
+                    FakeAgent.NODE, hook, Stores.on(new MemoryDisk(), new TestClock()), List.of(recipient), now);
+            agent.putMember(TestMembers.node(2, OtherNode.State.UP, 1, Metadata.NONE));
+            notifier.update(poll, agent.current(), now);
             agent.putMember(TestMembers.unreachable(2, FakeAgent.NOW));
-            Await.until("it is told", () -> posted.size() == 2);
+            for (int minute = 0; minute < 3; minute++)
+                notifier.update(poll, agent.current(), now.plusSeconds(60L * minute));
+            assertThat(posted).hasSize(2);
             assertThat(posted.getLast())
                     .contains("\"text\":\"Carrel: n2 has not responded since 2026-11-22T10:00:00Z.")
                     .contains("carrel forget n2")
