@@ -15,13 +15,16 @@ import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Fills a node that has default settings and runs in a cgroup, and then lets all sessions grow at once.
-@Needs({Thing.ROOT, Thing.PERL, Thing.CGROUPS})
+/// Fills a node that has default settings and runs in a cgroup, and then lets all sessions grow at once, or adds
+/// runs and builds.
+@Needs({Thing.ROOT, Thing.PERL, Thing.R, Thing.CGROUPS})
 @LongScenario("full-node")
 class FullNodeTest {
     private static final int GIBIBYTES = Integer.getInteger("carrel.gibibytes", 3);
+    private static final int SCRIPT_MEGABYTES = 80 * GIBIBYTES;
     private static final Duration MAX_RESPONSE_TIME = Duration.ofSeconds(5);
     /// A small editor, and a kernel that holds 100 MB. The kernel takes 800 MB more when the file `grow` appears.
     private static final String NOTEBOOK = """
@@ -34,6 +37,7 @@ class FullNodeTest {
             exec perl taker.pl "$1"
             """;
     private static final String SETTINGS = """
+            publishing: {users: [ada]}
             apps:
               shared: {kind: web, command: [sh, %1$s, "{socket}"], per-user: 100}
               guaranteed: {kind: web, command: [sh, %1$s, "{socket}"], memory: 1G}
@@ -43,27 +47,75 @@ class FullNodeTest {
     Path directory;
 
     private RunningCarrel carrel;
+    private Cgroup own;
+    private Path server;
     private long slowestNanos;
 
     @Test
-    void the_portal_and_a_guarantee_survive_and_every_kill_is_explained() throws Exception {
+    void the_portal_and_a_guarantee_survive_and_every_kill_is_explained() throws Throwable {
+        onSmallServer(() -> growAtOnce(
+                carrel.start("ben", "guaranteed", "default").path("id").asText(), fillNode()));
+    }
+
+    @Test
+    void six_memory_hungry_runs_and_builds_on_a_full_node_kill_no_session() throws Throwable {
+        onSmallServer(this::runAndBuild);
+    }
+
+    /// Five of the scripts fit in the free memory one at a time. The last one does not fit at all.
+    private void runAndBuild() throws Exception {
+        var scripts = new HungryScripts(carrel, directory.resolve("gate"));
+        for (int i = 0; i < 4; i++) scripts.publish(i < 2 ? "ada" : "admin", "report" + i, SCRIPT_MEGABYTES);
+        List<String> sessions = fillNode();
+        long before = committedBytes();
+        List<HungryScripts.Work> all = new ArrayList<>(List.of(scripts.run("ada", "report0")));
+        all.getFirst().awaitLog("memory taken");
+        carrel.kill9();
+        startInCgroup();
+        for (int i = 1; i < 4; i++) all.add(scripts.run(i < 2 ? "ada" : "admin", "report" + i));
+        all.add(scripts.build("large", SCRIPT_MEGABYTES));
+        all.add(scripts.build("huge", 700 * GIBIBYTES));
+        List<String> logs = new ArrayList<>();
+        for (var work : all) logs.add(work.awaitLog("Waiting for memory|memory taken|exceeded"));
+        long charged = committedBytes() - before;
+        scripts.openGate();
+        List<String> errors = new ArrayList<>();
+        for (var work : all) errors.add(work.awaitEnd());
+
+        int kills = 0;
+        for (String id : sessions) if (log(id).contains("kernel died") || kill(id).isObject()) kills++;
+        System.out.printf(
+                "runs and builds: %d sessions, %d kills, %d MiB charged%n", sessions.size(), kills, charged >> 20);
+        assertThat(kills).as("sessions that lost a process").isZero();
+        for (String id : sessions)
+            assertThat(carrel.raw("ada", id, "GET", "/", "")).isEqualTo("ok");
+        assertThat(logs.subList(1, 6)).allMatch(it -> it.contains("Waiting for memory"));
+        assertThat(charged)
+                .as("the charge of the resumed run")
+                .isBetween(SCRIPT_MEGABYTES * 800_000L, SCRIPT_MEGABYTES * 2_000_000L);
+        assertThat(errors.subList(0, 5)).containsOnly("");
+        assertThat(errors.getLast()).contains("too little free memory");
+        Await.until("the charge is released", () -> committedBytes() < before + (100L << 20));
+    }
+
+    private long committedBytes() throws Exception {
+        return carrel.get("admin", "/api/v1/nodes")
+                .findPath("committedMemoryBytes")
+                .asLong();
+    }
+
+    private void onSmallServer(Executable scenario) throws Throwable {
         Files.setAttribute(directory, "unix:mode", 0755);
         Files.copy(Path.of("src/test/resources/machine/taker.pl"), directory.resolve("taker.pl"));
         carrel = RunningCarrel.prepared(SETTINGS.formatted(Files.writeString(directory.resolve("notebook"), NOTEBOOK)));
-        Cgroup own = Cgroup.ofProcess(ProcessHandle.current().pid(), "").orElseThrow();
+        own = Cgroup.ofProcess(ProcessHandle.current().pid(), "").orElseThrow();
         assertThat(own.isV1()).as("this scenario requires cgroup v1").isTrue();
-        Path server = Files.createDirectory(own.directory().resolve(directory.getFileName()));
+        server = Files.createDirectory(own.directory().resolve(directory.getFileName()));
         try (var _ = carrel) {
             for (String limit : List.of("memory.limit_in_bytes", "memory.memsw.limit_in_bytes"))
                 Files.writeString(server.resolve(limit), GIBIBYTES + "G");
-            // The pid 0 moves the writing process.
-            Files.writeString(server.resolve("cgroup.procs"), "0");
-            try {
-                carrel.startAgain();
-            } finally {
-                Files.writeString(own.directory().resolve("cgroup.procs"), "0");
-            }
-            growAtOnce(carrel.start("ben", "guaranteed", "default").path("id").asText(), fillNode());
+            startInCgroup();
+            scenario.execute();
             assertThat(new Cgroup(server).counters().orElseThrow().kills())
                     .as("kills of Carrel")
                     .isZero();
@@ -72,6 +124,16 @@ class FullNodeTest {
             try (Stream<Path> all = Files.walk(server)) {
                 for (Path group : all.filter(Files::isDirectory).toList().reversed()) Files.delete(group);
             }
+        }
+    }
+
+    private void startInCgroup() throws Exception {
+        // The pid 0 moves the writing process.
+        Files.writeString(server.resolve("cgroup.procs"), "0");
+        try {
+            carrel.startAgain();
+        } finally {
+            Files.writeString(own.directory().resolve("cgroup.procs"), "0");
         }
     }
 
