@@ -33,14 +33,14 @@ public final class FakePackageBuilder implements PackageBuilder {
     }
 
     @Override
-    public synchronized Job start(Language language, byte[] file, Optional<String> version) {
-        return new Job("b" + ++started, FakeAgent.NODE, FakeAgent.NOW);
+    public synchronized StartedBuild start(Language language, byte[] file, Optional<String> version) {
+        return new StartedBuild("b" + ++started, FakeAgent.NODE, FakeAgent.NOW);
     }
 
     @Override
-    public synchronized Progress progress(Job job, int first, Duration wait) throws InterruptedException {
-        while (wait.isPositive() && !results.containsKey(job.id())) wait();
-        return new Progress(List.of(), Optional.ofNullable(results.get(job.id())));
+    public synchronized Progress progress(StartedBuild build, int first, Duration wait) throws InterruptedException {
+        while (wait.isPositive() && !results.containsKey(build.id())) wait();
+        return new Progress(List.of(), Optional.ofNullable(results.get(build.id())));
     }
 
     @Override

@@ -31,7 +31,7 @@ public record EnvironmentRecord(Latest<Optional<Build>> active, Latest<Optional<
     /// One build of the environment.
     /// @param by the name of the user who started the build, for display only
     /// @param result empty while the build runs
-    public record Build(PackageBuilder.Job job, String by, Optional<PackageBuilder.Result> result) {
+    public record Build(PackageBuilder.StartedBuild job, String by, Optional<PackageBuilder.Result> result) {
         Optional<BuiltPackages> packages() {
             return result.flatMap(PackageBuilder.Result::packages);
         }
@@ -41,7 +41,7 @@ public record EnvironmentRecord(Latest<Optional<Build>> active, Latest<Optional<
         return app + "/" + language.word();
     }
 
-    Optional<PackageBuilder.Job> runningJob() {
+    Optional<PackageBuilder.StartedBuild> runningBuild() {
         return newest.value().filter(it -> it.result().isEmpty()).map(Build::job);
     }
 
@@ -49,20 +49,20 @@ public record EnvironmentRecord(Latest<Optional<Build>> active, Latest<Optional<
         return Stream.of(active, newest).flatMap(it -> it.value().flatMap(Build::result).stream());
     }
 
-    EnvironmentRecord started(PackageBuilder.Job job, String user, Instant now, String writer) {
+    EnvironmentRecord started(PackageBuilder.StartedBuild started, String user, Instant now, String writer) {
         long rank = Math.max(newest.revision() + SUCCESS, newest.rankAt(now));
         return new EnvironmentRecord(
-                active, request().setAbove(rank, Optional.of(new Build(job, user, Optional.empty())), writer));
+                active, request().setAbove(rank, Optional.of(new Build(started, user, Optional.empty())), writer));
     }
     /// Ignores the result if the build has been replaced or removed.
-    EnvironmentRecord ended(PackageBuilder.Job job, PackageBuilder.Result result, String writer) {
-        if (!runningJob().equals(Optional.of(job))) return this;
+    EnvironmentRecord ended(PackageBuilder.StartedBuild started, PackageBuilder.Result result, String writer) {
+        if (!runningBuild().equals(Optional.of(started))) return this;
         boolean succeeded = result.packages().isPresent();
         // If two builds were started concurrently, their results must be ordered in the same way as the builds.
         Latest<Optional<Build>> ended = new Latest<>(
                 newest.revision() + (succeeded ? SUCCESS : FAILURE),
                 newest.writer() + "/" + writer,
-                newest.value().map(it -> new Build(job, it.by(), Optional.of(result))),
+                newest.value().map(it -> new Build(started, it.by(), Optional.of(result))),
                 newest.replaced());
         return new EnvironmentRecord(succeeded ? ended : active, ended);
     }

@@ -33,7 +33,7 @@ public final class EnvironmentService implements AutoCloseable {
     }
     /// Resumes following the builds that were running when this gateway stopped.
     void resume() {
-        records.all().forEach((key, record) -> record.runningJob().ifPresent(job -> follow(key, job)));
+        records.all().forEach((key, record) -> record.runningBuild().ifPresent(started -> follow(key, started)));
     }
 
     EnvironmentRecord get(AppId app, Language language) {
@@ -47,10 +47,11 @@ public final class EnvironmentService implements AutoCloseable {
     EnvironmentRecord.Build start(AppId app, Language language, byte[] file, Optional<String> version, String user)
             throws IOException, InterruptedException {
         String key = EnvironmentRecord.key(app, language);
-        PackageBuilder.Job job = builder.start(language, file, version);
+        PackageBuilder.StartedBuild build = builder.start(language, file, version);
         EnvironmentRecord started = records.update(
-                key, known -> known.orElse(EnvironmentRecord.NONE).started(job, user, records.now(), records.writer()));
-        follow(key, job);
+                key,
+                known -> known.orElse(EnvironmentRecord.NONE).started(build, user, records.now(), records.writer()));
+        follow(key, build);
         records.awaitReplication();
         return started.newest().value().orElseThrow();
     }
@@ -65,8 +66,8 @@ public final class EnvironmentService implements AutoCloseable {
     Optional<EnvironmentLog> readLog(AppId app, Language language, String id, int first, Duration wait)
             throws WriteRefused, InterruptedException {
         String key = EnvironmentRecord.key(app, language);
-        Optional<PackageBuilder.Job> running =
-                get(key).runningJob().filter(it -> it.id().equals(id));
+        Optional<PackageBuilder.StartedBuild> running =
+                get(key).runningBuild().filter(it -> it.id().equals(id));
         List<String> lines = running.isPresent() ? poll(key, running.get(), first, wait) : List.of();
         Optional<EnvironmentRecord.Build> build =
                 get(key).newest().value().filter(it -> it.job().id().equals(id));
@@ -80,11 +81,11 @@ public final class EnvironmentService implements AutoCloseable {
                 new EnvironmentLog(EnvironmentBuildInfo.of(language, build.get()), lines, first + lines.size()));
     }
     /// Follows a build in the background, so that it takes effect even if nobody reads its log.
-    private void follow(String key, PackageBuilder.Job job) {
+    private void follow(String key, PackageBuilder.StartedBuild started) {
         followers.start(Loop.of("environment-build", RETRY_DELAY, () -> {
-            if (!get(key).runningJob().equals(Optional.of(job))) return Trigger.END;
+            if (!get(key).runningBuild().equals(Optional.of(started))) return Trigger.END;
             try {
-                poll(key, job, Integer.MAX_VALUE, PackageBuilder.MAX_WAIT);
+                poll(key, started, Integer.MAX_VALUE, PackageBuilder.MAX_WAIT);
                 return Trigger.NOW;
             } catch (WriteRefused refused) {
                 log.warn("could not record the result of a build environment={}", key, refused);
@@ -93,13 +94,14 @@ public final class EnvironmentService implements AutoCloseable {
         }));
     }
 
-    private List<String> poll(String key, PackageBuilder.Job job, int first, Duration wait)
+    private List<String> poll(String key, PackageBuilder.StartedBuild started, int first, Duration wait)
             throws WriteRefused, InterruptedException {
-        PackageBuilder.Progress progress = builder.progress(job, first, wait);
+        PackageBuilder.Progress progress = builder.progress(started, first, wait);
         if (progress.result().isPresent())
             records.enforce(
                     key,
-                    known -> known.orElseThrow().ended(job, progress.result().get(), records.writer()));
+                    known ->
+                            known.orElseThrow().ended(started, progress.result().get(), records.writer()));
         return progress.lines();
     }
 

@@ -103,7 +103,7 @@ class EnvironmentsTest {
     @Test
     void a_restarted_gateway_activates_a_build_that_nobody_watches() throws Exception {
         fixture.environments.update(
-                "lab/r", _ -> EnvironmentRecord.NONE.started(job("b1"), "ada", Instant.EPOCH, "n1"));
+                "lab/r", _ -> EnvironmentRecord.NONE.started(started("b1"), "ada", Instant.EPOCH, "n1"));
         try (EnvironmentService service = new EnvironmentService(fixture.environments, builder)) {
             service.resume();
             builder.end("b1", FakePackageBuilder.success("a"));
@@ -147,15 +147,15 @@ class EnvironmentsTest {
 
     @Test
     void a_late_success_wins_over_a_failure_but_not_over_a_removal() {
-        EnvironmentRecord running = EnvironmentRecord.NONE.started(job("b1"), "ada", Instant.EPOCH, "n1");
-        EnvironmentRecord succeeded = running.ended(job("b1"), FakePackageBuilder.success("a"), "n2");
-        assertThat(running.ended(job("b1"), PackageBuilder.Result.failed("lost"), "n3")
+        EnvironmentRecord running = EnvironmentRecord.NONE.started(started("b1"), "ada", Instant.EPOCH, "n1");
+        EnvironmentRecord succeeded = running.ended(started("b1"), FakePackageBuilder.success("a"), "n2");
+        assertThat(running.ended(started("b1"), PackageBuilder.Result.failed("lost"), "n3")
                         .merged(succeeded))
                 .isEqualTo(succeeded);
         assertThat(running.removed(Instant.EPOCH, "n1").merged(succeeded).results())
                 .isEmpty();
-        assertThat(running.started(job("b2"), "ada", Instant.EPOCH, "n1")
-                        .ended(job("b1"), FakePackageBuilder.success("a"), "n1")
+        assertThat(running.started(started("b2"), "ada", Instant.EPOCH, "n1")
+                        .ended(started("b1"), FakePackageBuilder.success("a"), "n1")
                         .results())
                 .isEmpty();
     }
@@ -165,11 +165,11 @@ class EnvironmentsTest {
         MergeLaws.check(
                 EnvironmentRecord.NONE, EnvironmentRecord::merged, (record, writer, random) -> switch (random.nextInt(
                         4)) {
-                    case 0 -> record.started(job("b" + random.nextInt()), "ada", Instant.EPOCH, writer);
+                    case 0 -> record.started(started("b" + random.nextInt()), "ada", Instant.EPOCH, writer);
                     case 1 -> record.removed(Instant.EPOCH, writer);
                     default ->
                         record.ended(
-                                record.runningJob().orElse(job("old")),
+                                record.runningBuild().orElse(started("old")),
                                 random.nextBoolean()
                                         ? FakePackageBuilder.success("a")
                                         : PackageBuilder.Result.failed(writer),
@@ -177,7 +177,7 @@ class EnvironmentsTest {
                 });
     }
 
-    private static PackageBuilder.Job job(String id) {
-        return new PackageBuilder.Job(id, FakeAgent.NODE, FakeAgent.NOW);
+    private static PackageBuilder.StartedBuild started(String id) {
+        return new PackageBuilder.StartedBuild(id, FakeAgent.NODE, FakeAgent.NOW);
     }
 }

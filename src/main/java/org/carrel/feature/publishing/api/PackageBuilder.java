@@ -15,7 +15,7 @@ public interface PackageBuilder {
     /// The longest time that `progress` waits.
     Duration MAX_WAIT = Duration.ofSeconds(5);
     /// A build that a node has accepted.
-    record Job(String id, NodeName node, Instant startedAt) {}
+    record StartedBuild(String id, NodeName node, Instant startedAt) {}
     /// The end of a build.
     /// @param packages empty if the build failed
     /// @param error the reason for the failure, or an empty string
@@ -31,9 +31,10 @@ public interface PackageBuilder {
     /// @param file the content of a `renv.lock` or `requirements.txt`
     /// @param version a version of the language such as `4.3`, or empty for the node's default version
     /// @throws IOException if no node can run the build; the message says why
-    Job start(Language language, byte[] file, Optional<String> version) throws IOException, InterruptedException;
+    StartedBuild start(Language language, byte[] file, Optional<String> version)
+            throws IOException, InterruptedException;
     /// Waits until the log has the line `first`, the build ends, or the time is up.
-    Progress progress(Job job, int first, Duration wait) throws InterruptedException;
+    Progress progress(StartedBuild started, int first, Duration wait) throws InterruptedException;
 
     List<String> log(Result result) throws InterruptedException;
     /// Sets the results whose packages and logs this node downloads and keeps. This method does not block.

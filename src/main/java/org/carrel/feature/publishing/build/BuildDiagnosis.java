@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.domain.Excerpts;
 
-/// Explains a build job's failure from its last lines of output. If a system dependency is missing, the explanation
+/// Explains a build step's failure from its last lines of output. If a system dependency is missing, the explanation
 /// names its Debian package.
 final class BuildDiagnosis {
     private static final int MAX_SHOWN_LENGTH = 400;
@@ -121,7 +121,8 @@ final class BuildDiagnosis {
                 + " `publishing.pypi` or to install the package";
     }
 
-    /// Quarto names the engine in an earlier line. It suggests an installation for one user, which jobs would not find.
+    /// Quarto names the engine in an earlier line. It suggests an installation for one user, which steps would not
+    /// find.
     private static Optional<String> missingTex(List<String> lines) {
         if (lines.stream().noneMatch(line -> line.contains("No TeX installation was detected")))
             return Optional.empty();

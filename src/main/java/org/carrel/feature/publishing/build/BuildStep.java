@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.Digest;
 
-/// The command and the inputs of one job in a build.
+/// The command and the inputs of one step in a build.
 /// @param description a description for messages, such as "installing here 1.0.1"
 /// @param script the script in `resources/feature/publishing/build/` that `program` runs with `arguments`
-/// @param packages the archives that form the job's package library
-/// @param bundle the archive whose files the job works on
-/// @param only the single file of the bundle that the job gets, or `.` for all files
-/// @param hasSecrets whether the job gets the app's secrets, in which case its result must not be shared with other
+/// @param packages the archives that form the step's package library
+/// @param bundle the archive whose files the step works on
+/// @param only the single file of the bundle that the step gets, or `.` for all files
+/// @param hasSecrets whether the step gets the app's secrets, in which case its result must not be shared with other
 ///     apps
 record BuildStep(
         String description,

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.carrel.base.file.TextFile;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Reads files from an unpacked app upload or from a build job's output. The file names are treated as untrusted input.
+/// Reads files from an unpacked app upload or from a build step's output. The file names are treated as untrusted
+/// input.
 record BundleFiles(Path root) {
     /// The maximum size of a manifest, a lock file or a requirements file.
     private static final int MAX_TEXT_BYTES = 8 << 20;

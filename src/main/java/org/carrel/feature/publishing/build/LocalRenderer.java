@@ -97,19 +97,19 @@ record LocalRenderer(
         variables.putAll(step.environment());
         return toolchain
                 .builder(context, manifest, tools)
-                .jobRunner()
+                .stepRunner()
                 .startResumable(id, step.withEnvironment(variables), outputFile);
     }
 
     @Override
     public void await(SessionId id, Handle handle, BuildContext context, StopCheck stopCheck)
             throws PublishRefusal, IOException, InterruptedException {
-        BackgroundWorkloads.RunningWorkload job = workloads.resume(id, handle);
-        if (job.status() instanceof Launcher.WorkloadStatus.Vanished)
+        BackgroundWorkloads.RunningWorkload workload = workloads.resume(id, handle);
+        if (workload.status() instanceof Launcher.WorkloadStatus.Vanished)
             throw new PublishRefusal(503, "the run's process is gone; the server may have rebooted");
         try {
-            new BuildJobMonitor("the run", "", context, rules, time).follow(job, stopCheck);
-        } catch (JobFailure failed) {
+            new BuildStepMonitor("the run", "", context, rules, time).follow(workload, stopCheck);
+        } catch (StepFailure failed) {
             throw failed.refusal();
         }
     }

@@ -50,14 +50,15 @@ public final class LocalToolchain implements Toolchain {
         this.time = time;
     }
 
-    /// Opens the toolchain. Do this before starting the agent, which would not recognize build jobs left by an
+    /// Opens the toolchain. Do this before starting the agent, which would not recognize build steps left by an
     /// earlier process.
-    /// @param jobDirectory the directory in which running jobs are recorded
+    /// @param markerDirectory the directory in which running steps are recorded
     /// @param published a directory owned by Carrel, which other users can traverse but not list
     public static LocalToolchain open(
-            LocalLauncher launcher, Path jobDirectory, Path published, PublishingRules rules, InstantSource time)
+            LocalLauncher launcher, Path markerDirectory, Path published, PublishingRules rules, InstantSource time)
             throws IOException {
-        return new LocalToolchain(launcher, BackgroundWorkloads.open(launcher, jobDirectory), published, rules, time);
+        return new LocalToolchain(
+                launcher, BackgroundWorkloads.open(launcher, markerDirectory), published, rules, time);
     }
 
     public Renderer renderer() {
@@ -165,8 +166,8 @@ public final class LocalToolchain implements Toolchain {
                                     .madeWith()));
         }
         directory.install(versions, tools);
-        BuildJobRunner jobRunner = new BuildJobRunner(errands, launcher, directory, versions, context, rules, time);
-        return new ReleaseBuilder(manifest, tools, MachineSystem.ofThisMachine(), jobRunner);
+        BuildStepRunner stepRunner = new BuildStepRunner(errands, launcher, directory, versions, context, rules, time);
+        return new ReleaseBuilder(manifest, tools, MachineSystem.ofThisMachine(), stepRunner);
     }
 
     private static String using(InstalledTool chosen, String madeWith) {

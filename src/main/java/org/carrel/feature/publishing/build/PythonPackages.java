@@ -19,7 +19,7 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 /// same requirements share.
 /// @param builtFor the operating system and Python's minor version
 /// @param index the package index from `PublishingRules.pypi`
-record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String builtFor, Optional<String> index) {
+record PythonPackages(PythonLibrary library, BuildStepRunner stepRunner, String builtFor, Optional<String> index) {
     /// The prefix of system Python packages in a release's package list. R package names cannot contain a colon.
     static final String PREFIX = "python:";
     /// The directory that `install.py` creates in a release's library. R package names cannot start with an
@@ -49,20 +49,20 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
     ///     specifies one.
     List<InstalledPackage> provide(Digest bundle, String file, List<String> extraPackages)
             throws IOException, PublishRefusal, InterruptedException {
-        BundleFiles files = jobRunner.filesOf(bundle);
+        BundleFiles files = stepRunner.filesOf(bundle);
         if (!files.has(PYPROJECT)) return install(bundle, file, extraPackages);
         if (files.has(file) && !file.equals(PYPROJECT)) {
-            jobRunner.log().info("Reading the dependencies from " + file + ", not from " + PYPROJECT + ".");
+            stepRunner.log().info("Reading the dependencies from " + file + ", not from " + PYPROJECT + ".");
             return install(bundle, file, extraPackages);
         }
-        jobRunner.log().info("Reading the dependencies from " + PYPROJECT + ".");
+        stepRunner.log().info("Reading the dependencies from " + PYPROJECT + ".");
         BuildStep step = BuildStep.of("reading " + PYPROJECT, "python3", "read_pyproject.py");
-        return install(jobRunner.runRequired(step.withBundle(bundle, PYPROJECT)), "requirements.txt", extraPackages);
+        return install(stepRunner.runRequired(step.withBundle(bundle, PYPROJECT)), "requirements.txt", extraPackages);
     }
 
     private List<InstalledPackage> install(Digest bundle, String file, List<String> extraPackages)
             throws IOException, PublishRefusal, InterruptedException {
-        Optional<byte[]> bytes = jobRunner.filesOf(bundle).bytes(file);
+        Optional<byte[]> bytes = stepRunner.filesOf(bundle).bytes(file);
         List<String> lines = lines(bytes.map(BundleFiles::text).orElse(""));
         if (lines.isEmpty() && extraPackages.stream().allMatch(library::has))
             return extraPackages.stream().map(name -> systemPackage(name, "")).toList();
@@ -80,8 +80,8 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
                 HexFormat.of().formatHex(bytes.orElse(new byte[0])));
         Digest key = ArchiveStore.digest(text);
         if (needsMissingSystemPackages(key)) key = ArchiveStore.digest(text + "\n" + library.names());
-        Optional<Digest> cached = jobRunner.files().cached(key);
-        jobRunner
+        Optional<Digest> cached = stepRunner.files().cached(key);
+        stepRunner
                 .log()
                 .info(cached.isPresent() ? "Using the cached Python packages." : "Installing the Python packages.");
         if (cached.isPresent()) return listed(key, cached.get());
@@ -91,10 +91,10 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
                         "CARREL_REQUIREMENTS", bytes.isPresent() ? "./" + file : "", "CARREL_INDEX", index.orElse("")));
         if (bytes.isPresent()) step = step.withBundle(bundle, isShared ? file : ".");
         try {
-            Digest archive = jobRunner.run(step);
-            jobRunner.files().cache(key, archive);
+            Digest archive = stepRunner.run(step);
+            stepRunner.files().cache(key, archive);
             return listed(key, archive);
-        } catch (JobFailure failed) {
+        } catch (StepFailure failed) {
             List<String> names = Stream.concat(names(lines), extraPackages.stream())
                     .distinct()
                     .toList();
@@ -106,10 +106,10 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
                         .filter(name -> name.matches("\\w[\\w.-]*"))
                         .toList();
                 if (!shown.isEmpty())
-                    jobRunner.log().info("Not installed on the server: " + String.join(", ", shown) + ".");
+                    stepRunner.log().info("Not installed on the server: " + String.join(", ", shown) + ".");
                 throw failed.refusal();
             }
-            jobRunner
+            stepRunner
                     .log()
                     .info(failed.refusal().reason() + ".\nAll required packages are already installed on the"
                             + " server, so the installed versions are used instead.");
@@ -143,7 +143,7 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
 
     /// Returns whether the cached archive depends on system packages that this machine lacks.
     private boolean needsMissingSystemPackages(Digest key) throws IOException, PublishRefusal {
-        Optional<Digest> cached = jobRunner.files().cached(key);
+        Optional<Digest> cached = stepRunner.files().cached(key);
         return cached.isPresent()
                 && !systemPackagesOf(cached.get()).keySet().stream().allMatch(library::has);
     }
@@ -157,7 +157,7 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
 
     private Map<String, String> systemPackagesOf(Digest archive) throws IOException, PublishRefusal {
         Map<String, String> versions = new TreeMap<>();
-        jobRunner
+        stepRunner
                 .filesOf(archive)
                 .bytes(FROM_MACHINE)
                 .map(BundleFiles::text)

@@ -95,7 +95,7 @@ final class RPackageResolver {
                 case RPackage.Elsewhere _, RPackage.Machine _ ->
                     substitute(wanted, own.orElseThrow(() -> unreachable(wanted)), "is not from a repository");
             };
-        } catch (JobFailure failed) {
+        } catch (StepFailure failed) {
             if (own.isEmpty() || wanted.from() instanceof RPackage.GitHub) throw failed.refusal();
             log.info(failed.refusal().reason() + ".");
             return substitute(wanted, own.get(), "could not be installed");
@@ -113,7 +113,7 @@ final class RPackageResolver {
     }
 
     private Provided fromRepository(RPackage wanted, Repositories repositories, Optional<RPackage> own)
-            throws IOException, JobFailure, PublishRefusal, InterruptedException {
+            throws IOException, StepFailure, PublishRefusal, InterruptedException {
         Optional<Provided> cached = wanted.dependencies().isPresent() ? cached(wanted) : Optional.empty();
         if (cached.isPresent()) return cached.get();
         Optional<Offer> exact = offers(repositories).findExact(wanted);
@@ -146,7 +146,7 @@ final class RPackageResolver {
         if (current.isEmpty()) return ofMachine(own.get());
         try {
             return cachedOrInstalled(current.get());
-        } catch (JobFailure failed) {
+        } catch (StepFailure failed) {
             throw failed.refusal();
         }
     }
@@ -177,7 +177,7 @@ final class RPackageResolver {
     }
 
     private Provided cachedOrInstalled(Offer offer)
-            throws IOException, JobFailure, PublishRefusal, InterruptedException {
+            throws IOException, StepFailure, PublishRefusal, InterruptedException {
         RPackage it = offer.rPackage();
         Optional<Provided> cached = cached(it);
         if (cached.isPresent()) return cached.get();

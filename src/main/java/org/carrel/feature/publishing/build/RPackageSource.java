@@ -15,14 +15,14 @@ interface RPackageSource {
 
     Optional<Digest> cached(Digest key) throws IOException;
 
-    /// Runs a build job that lists the packages in the repositories.
+    /// Runs a build step that lists the packages in the repositories.
     /// @param wanted the packages whose older versions are also searched for
     RAvailablePackages search(RPackage.Repositories repositories, List<RPackage> wanted)
             throws IOException, PublishRefusal, InterruptedException;
 
-    /// Runs a build job that installs a package, and caches the result.
-    /// @param dependencies the package archives that the job can use in addition to the machine's packages
-    /// @throws JobFailure if the installation fails
+    /// Runs a build step that installs a package, and caches the result.
+    /// @param dependencies the package archives that the step can use in addition to the machine's packages
+    /// @throws StepFailure if the installation fails
     Digest install(RAvailablePackages.Offer offer, List<Digest> dependencies, Digest key)
-            throws IOException, JobFailure, PublishRefusal, InterruptedException;
+            throws IOException, StepFailure, PublishRefusal, InterruptedException;
 }

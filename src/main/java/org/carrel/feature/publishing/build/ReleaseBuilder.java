@@ -21,57 +21,57 @@ import org.carrel.server.host.MachineSystem;
 /// Builds a release from a bundle, by installing its packages and then rendering any documents.
 /// @param tools the tool versions selected for the build
 record ReleaseBuilder(
-        ClientManifest manifest, Map<Tool, InstalledTool> tools, MachineSystem system, BuildJobRunner jobRunner) {
+        ClientManifest manifest, Map<Tool, InstalledTool> tools, MachineSystem system, BuildStepRunner stepRunner) {
     /// The file in the rendered output that contains the name of the start page.
     private static final String ENTRY = ".entry";
 
     Release run() throws PublishRefusal, IOException, InterruptedException {
         PublishedKind mode = manifest.mode();
-        Digest files = jobRunner.context().bundle();
-        String entry = jobRunner.filesOf(files).entry(mode, manifest.entry());
-        requireShinyFiles(jobRunner.filesOf(files));
-        Hosting hosting = mode.isStatic() ? Hosting.DEFAULT : hosting(jobRunner.filesOf(files));
+        Digest files = stepRunner.context().bundle();
+        String entry = stepRunner.filesOf(files).entry(mode, manifest.entry());
+        requireShinyFiles(stepRunner.filesOf(files));
+        Hosting hosting = mode.isStatic() ? Hosting.DEFAULT : hosting(stepRunner.filesOf(files));
         List<InstalledPackage> packages = new ArrayList<>();
         for (InstalledTool tool : tools.values()) packages.addAll(packages(tool));
         List<Digest> archives =
                 packages.stream().flatMap(it -> it.archive().stream()).toList();
         PublishedKind.Rendering rendering = mode.rendering();
         if (rendering != PublishedKind.Rendering.NONE) {
-            jobRunner.log().info(rendering.verb() + " " + entry + ".");
-            files = jobRunner.runRequired(BuildStep.render(manifest, files, entry, archives));
-            entry = firstPage(jobRunner.filesOf(files));
-            ReportMetadata.read(jobRunner.filesOf(files).root(), entry).notes().forEach(jobRunner.log()::info);
+            stepRunner.log().info(rendering.verb() + " " + entry + ".");
+            files = stepRunner.runRequired(BuildStep.render(manifest, files, entry, archives));
+            entry = firstPage(stepRunner.filesOf(files));
+            ReportMetadata.read(stepRunner.filesOf(files).root(), entry).notes().forEach(stepRunner.log()::info);
         }
         // Static pages need no packages at run time. The packages are still listed, so that other nodes add them to
         // their caches.
         Map<Tool, DottedVersion> needed = new EnumMap<>(Tool.class);
-        if (!mode.isStatic()) needed.putAll(jobRunner.tools());
+        if (!mode.isStatic()) needed.putAll(stepRunner.tools());
         needed.remove(Tool.QUARTO);
         String compiledFor = archives.isEmpty() ? "" : system.name();
         Map<String, String> runtime = new HashMap<>(
                 new ReleaseRuntime(mode, entry, needed, mode.isStatic() ? "" : compiledFor).toProperties());
-        if (manifest.summary().canRunAgain()) runtime.putAll(LocalRenderer.properties(jobRunner.tools(), compiledFor));
+        if (manifest.summary().canRunAgain()) runtime.putAll(LocalRenderer.properties(stepRunner.tools(), compiledFor));
         if (mode == PublishedKind.NOTEBOOK)
             runtime.put(HiddenInput.PROPERTY, manifest.hiddenInput().name());
         if (manifest.isPin()) runtime.put(Release.PIN, "true");
         if (manifest.summary().runsCode()) runtime.put(Release.CALLS_CARREL, "true");
-        return new Release(files, jobRunner.files().storePackageList(packages), hosting.addedTo(runtime));
+        return new Release(files, stepRunner.files().storePackageList(packages), hosting.addedTo(runtime));
     }
 
     /// Builds a release that has packages but no app.
     Release installEnvironment(InstalledTool tool) throws PublishRefusal, IOException, InterruptedException {
-        Map<String, String> runtime =
-                new HashMap<>(new ReleaseRuntime(manifest.mode(), "", jobRunner.tools(), system.name()).toProperties());
+        Map<String, String> runtime = new HashMap<>(
+                new ReleaseRuntime(manifest.mode(), "", stepRunner.tools(), system.name()).toProperties());
         runtime.put(
                 Release.LIBRARY_LINK, tool.tool().word() + "-" + tool.version().minor());
-        return new Release(jobRunner.context().bundle(), jobRunner.files().storePackageList(packages(tool)), runtime);
+        return new Release(stepRunner.context().bundle(), stepRunner.files().storePackageList(packages(tool)), runtime);
     }
 
     private Hosting hosting(BundleFiles files) throws PublishRefusal {
         try {
             Hosting hosting = HostingReader.ofBundle(files.root());
             if (hosting.storage())
-                jobRunner.log().info("The app has storage: its sessions share the directory CARREL_DATA_DIR.");
+                stepRunner.log().info("The app has storage: its sessions share the directory CARREL_DATA_DIR.");
             return hosting;
         } catch (IllegalArgumentException invalid) {
             throw PublishRefusal.badRequest(Message.from(invalid));
@@ -92,17 +92,17 @@ record ReleaseBuilder(
         String builtFor =
                 system.name() + ", " + tool.tool() + " " + tool.version().minor();
         List<String> extraPackages = manifest.mode().packages(tool.tool());
-        Digest bundle = jobRunner.context().bundle();
-        PublishingRules rules = jobRunner.rules();
+        Digest bundle = stepRunner.context().bundle();
+        PublishingRules rules = stepRunner.rules();
         return switch (tool.tool()) {
             case R -> {
                 RRepositories repositories = new RRepositories(rules.builds().cran(), system.codename());
-                RLock lock = RLock.read(manifest, jobRunner.filesOf(bundle), repositories);
-                yield new RPackageResolver(lock, new RJobs(tool, jobRunner), builtFor, jobRunner.log())
+                RLock lock = RLock.read(manifest, stepRunner.filesOf(bundle), repositories);
+                yield new RPackageResolver(lock, new RSteps(tool, stepRunner), builtFor, stepRunner.log())
                         .provide(extraPackages);
             }
             case PYTHON ->
-                new PythonPackages(PythonLibrary.of(tool), jobRunner, builtFor, rules.builds().pypi())
+                new PythonPackages(PythonLibrary.of(tool), stepRunner, builtFor, rules.builds().pypi())
                         .provide(bundle, manifest.requirements(), extraPackages);
             case QUARTO -> List.of();
         };

@@ -18,7 +18,7 @@ import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.PrivateDirectory;
 
-/// Provides the scripts and programs that start build jobs and sessions. Their paths can be computed without disk
+/// Provides the scripts and programs that start build steps and sessions. Their paths can be computed without disk
 /// access, and all users can read them.
 ///
 /// | Path | Content |

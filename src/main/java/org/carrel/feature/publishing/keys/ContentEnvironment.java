@@ -22,9 +22,9 @@ import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.service.BuildContext;
 import org.carrel.feature.publishing.service.ItemRights;
-import org.carrel.feature.publishing.service.JobEnvironment;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.PublishedCatalog;
+import org.carrel.feature.publishing.service.RenderEnvironment;
 
 /// Adds Carrel's variables to those that an item's owners have set. The owners' values always win.
 /// @param zones returns the time zone of an item's schedule
@@ -36,7 +36,7 @@ public record ContentEnvironment(
         IssuedKeys keys,
         Function<String, Optional<String>> zones,
         Future<String> server)
-        implements JobEnvironment {
+        implements RenderEnvironment {
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(1);
     private static final Path ZONE_FILES = Path.of("/usr/share/zoneinfo");
 
@@ -49,9 +49,9 @@ public record ContentEnvironment(
 
     @Override
     public BuildContext start(
-            String job, String guid, AppVersion version, Optional<String> parameters, BuildContext context)
+            String renderId, String guid, AppVersion version, Optional<String> parameters, BuildContext context)
             throws IOException, InterruptedException {
-        return context.withSecrets(addTo(context.secrets(), job, guid, version, parameters, context.log()::info));
+        return context.withSecrets(addTo(context.secrets(), renderId, guid, version, parameters, context.log()::info));
     }
 
     private Map<String, SecretValue> addTo(
@@ -94,12 +94,12 @@ public record ContentEnvironment(
     }
 
     @Override
-    public void resume(String job) {
-        keys.resume(job);
+    public void resume(String renderId) {
+        keys.resume(renderId);
     }
 
     @Override
-    public void end(String job) {
-        keys.end(job);
+    public void end(String renderId) {
+        keys.end(renderId);
     }
 }

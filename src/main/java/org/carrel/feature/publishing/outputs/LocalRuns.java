@@ -24,12 +24,12 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunResult;
-import org.carrel.feature.publishing.service.JobEnvironment;
 import org.carrel.feature.publishing.service.PublishPeers;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.ReleaseFiles;
 import org.carrel.feature.publishing.service.ReleaseInstaller;
+import org.carrel.feature.publishing.service.RenderEnvironment;
 import org.carrel.feature.publishing.service.Renderer;
 import org.carrel.session.agent.BackgroundQueue;
 import org.slf4j.Logger;
@@ -62,7 +62,7 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
     public record Parts(
             Path journal,
             Renderer renderer,
-            JobEnvironment environment,
+            RenderEnvironment environment,
             PublishedAppStore apps,
             SharedContent archives,
             ReleaseFiles files,
@@ -111,29 +111,30 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
     }
 
     @Override
-    public Optional<String> start(Job job) throws IOException, InterruptedException {
-        if (status(job.id()).isPresent()) return Optional.empty();
-        Optional<AppVersion> version = job.app()
+    public Optional<String> start(Execution execution) throws IOException, InterruptedException {
+        if (status(execution.id()).isPresent()) return Optional.empty();
+        Optional<AppVersion> version = execution
+                .app()
                 .history()
-                .version(job.version())
+                .version(execution.version())
                 .filter(it -> it.release().isPresent() && it.requirements().canRunAgain());
         if (version.isEmpty()) return Optional.of("this version is not a built document or script");
         Optional<String> problem = parts.renderer().problem(version.get());
         if (problem.isPresent()) return problem;
         var pending = new RunJournal.Pending(
-                job.app().guid(),
-                job.app().publisher(),
+                execution.app().guid(),
+                execution.app().publisher(),
                 version.get(),
-                job.app().variables(),
-                job.timeoutSeconds(),
+                execution.app().variables(),
+                execution.timeoutSeconds(),
                 Optional.empty(),
-                Optional.ofNullable(job.environment()));
-        RunProcess run = new RunProcess(parts, job.id(), parts.time().instant(), pending);
+                Optional.ofNullable(execution.environment()));
+        RunProcess run = new RunProcess(parts, execution.id(), parts.time().instant(), pending);
         synchronized (this) {
             if (isClosing) throw new IOException("Carrel is stopping on this node");
-            if (status(job.id()).isPresent()) return Optional.empty();
+            if (status(execution.id()).isPresent()) return Optional.empty();
             if (queue.size() >= MAX_PENDING) return Optional.of("too many runs are queued");
-            queue.put(job.id(), run);
+            queue.put(execution.id(), run);
             executing.add(run);
         }
         try {
@@ -152,10 +153,10 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
     }
 
     @Override
-    public synchronized Optional<Status> status(String job) {
-        RunResult result = results.get(job);
+    public synchronized Optional<Status> status(String executionId) {
+        RunResult result = results.get(executionId);
         if (result != null) return Optional.of(new Status(Phase.ENDED, List.of(), Optional.of(result)));
-        return Optional.ofNullable(queue.get(job)).map(run -> {
+        return Optional.ofNullable(queue.get(executionId)).map(run -> {
             List<String> lines = run.lines();
             return new Status(
                     run.phase(),
@@ -165,8 +166,8 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
     }
 
     @Override
-    public synchronized void cancel(String job) {
-        Optional.ofNullable(queue.get(job)).ifPresent(RunProcess::cancel);
+    public synchronized void cancel(String executionId) {
+        Optional.ofNullable(queue.get(executionId)).ifPresent(RunProcess::cancel);
         notifyAll();
     }
 
@@ -181,13 +182,13 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
         if (result.output().isPresent()) run.distribute(result.output().get());
         List<String> forgotten = new ArrayList<>();
         synchronized (this) {
-            results.put(run.job(), result);
+            results.put(run.executionId(), result);
             dequeue(run);
             while (results.size() > MAX_RESULTS)
                 forgotten.add(results.pollFirstEntry().getKey());
         }
         try {
-            for (String job : forgotten) journal.delete(job);
+            for (String executionId : forgotten) journal.delete(executionId);
         } catch (IOException left) {
             log.warn("could not delete the record of an old run cause=\"{}\"", left.toString());
         }
@@ -208,8 +209,9 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
         } catch (IOException broken) {
             error = "the run failed on the server: " + broken.getMessage();
         } catch (RuntimeException bug) {
-            log.error("run failed with an internal error job={}", run.job(), bug);
-            error = "an internal error occurred in Carrel; for details, search the server's log for " + run.job();
+            log.error("run failed with an internal error job={}", run.executionId(), bug);
+            error = "an internal error occurred in Carrel; for details, search the server's log for "
+                    + run.executionId();
         }
         enter(run);
         return run.fail(error);
@@ -250,7 +252,7 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
     }
 
     private synchronized void dequeue(RunProcess run) {
-        queue.remove(run.job());
+        queue.remove(run.executionId());
         leave(run);
     }
 

@@ -31,7 +31,7 @@ record RunJournal(Path directory) {
     /// A run that has not ended.
     /// @param variables after the launch, the values that the process got. They must be removed from its log even
     ///     if the app's variables change later
-    /// @param environment see `RunExecutor.Job`; empty in the records of version 0.10.0. COMPAT(0.10.0)
+    /// @param environment see `RunExecutor.Execution`; empty in the records of version 0.10.0. COMPAT(0.10.0)
     record Pending(
             String guid,
             UserId publisher,
@@ -62,7 +62,8 @@ record RunJournal(Path directory) {
     }
 
     /// Has either `pending` or `result`.
-    /// @param at when the node accepted the job
+    /// @param job the ID of the execution, under its released JSON name
+    /// @param at when the node accepted the execution
     record Saved(String job, Instant at, Optional<Pending> pending, Optional<RunResult> result) {
         Saved {
             Require.require(job != null && at != null, "the record of the run is incomplete");
@@ -108,7 +109,7 @@ record RunJournal(Path directory) {
         AtomicFile.replace(PrivateDirectory.make(directory).resolve(run.job() + SUFFIX), Json.bytes(run));
     }
 
-    void delete(String job) throws IOException {
-        Files.deleteIfExists(directory.resolve(job + SUFFIX));
+    void delete(String executionId) throws IOException {
+        Files.deleteIfExists(directory.resolve(executionId + SUFFIX));
     }
 }

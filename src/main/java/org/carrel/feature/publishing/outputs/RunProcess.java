@@ -42,24 +42,24 @@ final class RunProcess {
     private final LocalRuns.Parts parts;
     private final RunJournal journal;
     private final BackgroundQueue.Turn turn;
-    private final String job;
+    private final String executionId;
     private final Instant acceptedAt;
     private volatile BuildContext context;
     private volatile RunExecutor.Phase phase;
     private volatile Pending pending;
     private volatile boolean isCanceled;
 
-    RunProcess(LocalRuns.Parts parts, String job, Instant acceptedAt, Pending pending) {
+    RunProcess(LocalRuns.Parts parts, String executionId, Instant acceptedAt, Pending pending) {
         this.parts = parts;
         this.journal = new RunJournal(parts.journal());
-        this.job = job;
+        this.executionId = executionId;
         this.acceptedAt = acceptedAt;
         this.pending = pending;
         this.turn = parts.background().newTurn();
         this.context = contextOf(pending, parts.files(), turn);
         this.phase = pending.launch().isPresent() ? RunExecutor.Phase.RUNNING : RunExecutor.Phase.QUEUED;
         if (pending.launch().isPresent()) {
-            parts.environment().resume(job);
+            parts.environment().resume(executionId);
             turn.resume();
         }
     }
@@ -79,8 +79,8 @@ final class RunProcess {
         return phase;
     }
 
-    String job() {
-        return job;
+    String executionId() {
+        return executionId;
     }
 
     List<String> lines() {
@@ -96,7 +96,7 @@ final class RunProcess {
     }
 
     void save() throws IOException {
-        journal.write(new RunJournal.Saved(job, acceptedAt, Optional.of(pending), Optional.empty()));
+        journal.write(new RunJournal.Saved(executionId, acceptedAt, Optional.of(pending), Optional.empty()));
     }
 
     /// The time limit applies separately to the wait and to the process.
@@ -192,7 +192,7 @@ final class RunProcess {
     private void launch() throws PublishRefusal, IOException, InterruptedException {
         refreshVariables();
         Optional<String> parameters = pending.environment().map(it -> it.get(RunParameters.VARIABLE));
-        context = parts.environment().start(job, pending.guid(), pending.version(), parameters, context);
+        context = parts.environment().start(executionId, pending.guid(), pending.version(), parameters, context);
         phase = RunExecutor.Phase.RUNNING;
         Launch launch = new Launch(
                 SessionId.of(RandomBytes.next(10)),
@@ -231,18 +231,18 @@ final class RunProcess {
             parts.renderer().remove(launch.id(), launch.handle());
             parts.files().discardOutput(parts.files().runOutputFile(launch.outputName()));
         } catch (IOException left) {
-            log.warn("could not clean up after a run job={} cause=\"{}\"", job, left.toString());
+            log.warn("could not clean up after a run job={} cause=\"{}\"", executionId, left.toString());
         }
     }
 
     private RunResult finish(Optional<String> error, Optional<Digest> output) {
-        parts.environment().end(job);
+        parts.environment().end(executionId);
         RunResult result = new RunResult(
                 parts.time().instant(), error, output, context.log().storeIn(parts.archives()));
         try {
-            journal.write(new RunJournal.Saved(job, acceptedAt, Optional.empty(), Optional.of(result)));
+            journal.write(new RunJournal.Saved(executionId, acceptedAt, Optional.empty(), Optional.of(result)));
         } catch (IOException full) {
-            log.warn("could not save the result of a run job={} cause=\"{}\"", job, full.toString());
+            log.warn("could not save the result of a run job={} cause=\"{}\"", executionId, full.toString());
         }
         return result;
     }

@@ -12,28 +12,28 @@ import org.jspecify.annotations.Nullable;
 /// Executes runs on one node, called locally or over a peer connection. A run and its result survive a restart of
 /// Carrel on that node.
 public interface RunExecutor {
-    /// Starts the job in the background. Does nothing if the node already knows the job's ID, even if that job has
-    /// ended.
-    /// @return empty if the node has the job. Otherwise, the reason why the node cannot run it
-    Optional<String> start(Job job) throws IOException, InterruptedException;
+    /// Starts the execution in the background. Does nothing if the node already knows the execution's ID, even if that
+    /// execution has ended.
+    /// @return empty if the node has the execution. Otherwise, the reason why the node cannot run it
+    Optional<String> start(Execution execution) throws IOException, InterruptedException;
 
-    /// @return empty if the node does not know the job
-    Optional<Status> status(String job) throws IOException, InterruptedException;
+    /// @return empty if the node does not know the execution
+    Optional<Status> status(String executionId) throws IOException, InterruptedException;
 
-    /// Stops the job, which then ends as a failure. Does nothing if the job is unknown or has ended.
-    void cancel(String job) throws IOException, InterruptedException;
+    /// Stops the execution, which then ends as a failure. Does nothing if the execution is unknown or has ended.
+    void cancel(String executionId) throws IOException, InterruptedException;
 
     /// @param version the ID of one of the app's built versions
     /// @param environment the variables with the run's parameters and links. COMPAT(0.10.0): Version 0.10.0 ignores
     ///     them
     @RequiredFields
-    record Job(
+    record Execution(
             String id,
             PublishedApp app,
             int version,
             long timeoutSeconds,
             @Nullable Map<String, String> environment) {
-        public Job {
+        public Execution {
             requireValidId(id);
         }
 
@@ -51,17 +51,18 @@ public interface RunExecutor {
         }
     }
 
-    /// How far a job has progressed.
+    /// How far an execution has progressed.
     enum Phase {
         QUEUED,
         RUNNING,
-        /// The job has succeeded, and the node is copying its output to the other nodes, which has its own time limit.
+        /// The execution has succeeded, and the node is copying its output to the other nodes, which has its own time
+        /// limit.
         COPYING,
         ENDED
     }
 
-    /// @param lines the log of a job that is still running
-    /// @param result empty until the job has ended
+    /// @param lines the log of an execution that is still running
+    /// @param result empty until the execution has ended
     record Status(Phase phase, List<String> lines, Optional<RunResult> result) {
         public Status {
             lines = List.copyOf(lines);

@@ -44,7 +44,8 @@ public record RunStore(ReplicatedMap<RunHistory> records) {
         return isAdded.get();
     }
 
-    /// Records that a run must stop, even if the disk is full. The gateway that follows the run then stops its job.
+    /// Records that a run must stop, even if the disk is full. The gateway that follows the run then stops its
+    /// execution.
     public void stop(String guid, Run run, Message reason) throws WriteRefused {
         records.enforce(
                 guid,

@@ -17,31 +17,37 @@ public record RemoteRunExecutor(RemoteNode node) implements RunExecutor {
     /// The timeout can be short, because every call may be repeated.
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final NodeCall<Job, StartResponse> START = new NodeCall<>(
+    private static final NodeCall<Execution, StartResponse> START = new NodeCall<>(
             "/v1/published/start-run",
             GATEWAYS,
             AGENTS,
-            Job.class,
+            Execution.class,
             StartResponse.class,
-            (server, _, job) -> new StartResponse(server.api(RunExecutor.class).start(job)));
-    private static final NodeCall<JobRequest, StatusResponse> STATUS = new NodeCall<>(
+            (server, _, execution) ->
+                    new StartResponse(server.api(RunExecutor.class).start(execution)));
+    private static final NodeCall<ExecutionRequest, StatusResponse> STATUS = new NodeCall<>(
             "/v1/published/run-status",
             GATEWAYS,
             AGENTS,
-            JobRequest.class,
+            ExecutionRequest.class,
             StatusResponse.class,
             (server, _, request) ->
                     new StatusResponse(server.api(RunExecutor.class).status(request.job()), true));
-    private static final NodeCall<JobRequest, JobRequest> CANCEL = new NodeCall<>(
-            "/v1/published/cancel-run", GATEWAYS, AGENTS, JobRequest.class, JobRequest.class, (server, _, request) -> {
+    private static final NodeCall<ExecutionRequest, ExecutionRequest> CANCEL = new NodeCall<>(
+            "/v1/published/cancel-run",
+            GATEWAYS,
+            AGENTS,
+            ExecutionRequest.class,
+            ExecutionRequest.class,
+            (server, _, request) -> {
                 server.api(RunExecutor.class).cancel(request.job());
                 return request;
             });
 
     @RequiredFields
-    record JobRequest(String job) {
-        JobRequest {
-            Job.requireValidId(job);
+    record ExecutionRequest(String job) {
+        ExecutionRequest {
+            Execution.requireValidId(job);
         }
     }
 
@@ -56,20 +62,21 @@ public record RemoteRunExecutor(RemoteNode node) implements RunExecutor {
     }
 
     @Override
-    public Optional<String> start(Job job) throws IOException, InterruptedException {
-        if (job.hasParameters()
-                && !node.call(STATUS, new JobRequest(job.id()), TIMEOUT).supportsParameters())
+    public Optional<String> start(Execution execution) throws IOException, InterruptedException {
+        if (execution.hasParameters()
+                && !node.call(STATUS, new ExecutionRequest(execution.id()), TIMEOUT)
+                        .supportsParameters())
             return Optional.of("Carrel is too old for parameters; ask an administrator to upgrade that node");
-        return node.call(START, job, TIMEOUT).refusal();
+        return node.call(START, execution, TIMEOUT).refusal();
     }
 
     @Override
-    public Optional<Status> status(String job) throws IOException, InterruptedException {
-        return node.call(STATUS, new JobRequest(job), TIMEOUT).status();
+    public Optional<Status> status(String executionId) throws IOException, InterruptedException {
+        return node.call(STATUS, new ExecutionRequest(executionId), TIMEOUT).status();
     }
 
     @Override
-    public void cancel(String job) throws IOException, InterruptedException {
-        node.call(CANCEL, new JobRequest(job), TIMEOUT);
+    public void cancel(String executionId) throws IOException, InterruptedException {
+        node.call(CANCEL, new ExecutionRequest(executionId), TIMEOUT);
     }
 }

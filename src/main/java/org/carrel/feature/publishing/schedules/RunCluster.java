@@ -19,7 +19,7 @@ interface RunCluster {
     /// Returns the responding gateways, including this node if it is a gateway.
     List<NodeName> gateways();
 
-    /// Returns the nodes that accept new jobs.
+    /// Returns the nodes that accept new executions.
     List<NodeName> builders();
 
     boolean isUnreachable(NodeName node);

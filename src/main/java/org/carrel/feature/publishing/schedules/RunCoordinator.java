@@ -27,8 +27,8 @@ import org.carrel.feature.publishing.runs.RunResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Does one gateway's part in the runs of one app (ADR 77). It claims a run that is due, chooses a node, starts the job
-/// there, and records the result.
+/// Does one gateway's part in the runs of one app (ADR 77). It claims a run that is due, chooses a node, starts the
+/// execution there, and records the result.
 ///
 /// Each decision is replicated before it takes effect, and each step may be repeated. Another process or gateway can
 /// therefore continue at any point. Only one thread at a time may use an instance.
@@ -54,7 +54,7 @@ final class RunCoordinator {
     private final ConditionTimer notResponding;
     /// The reasons of the nodes that have refused the followed run.
     private final Map<NodeName, String> refusals = new LinkedHashMap<>();
-    /// Kept in memory because deleting the app removes the run's record, and the job must still be stopped.
+    /// Kept in memory because deleting the app removes the run's record, and the execution must still be stopped.
     private Optional<Run> followed = Optional.empty();
 
     /// The last due time whose claim could not be saved, so that a full disk is not logged every second.
@@ -157,7 +157,7 @@ final class RunCoordinator {
         List<NodeName> candidates = clusterJob.rank(cluster.builders()).stream()
                 .filter(node -> !refusals.containsKey(node))
                 .toList();
-        Optional<NodeName> chosen = choose(candidates, jobId(run));
+        Optional<NodeName> chosen = choose(candidates, executionId(run));
         if (chosen.isPresent()) update(run, run.claim().on(chosen));
         else if ((candidates.isEmpty() && !refusals.isEmpty()) || waiting.hasLasted(run, NODE_TIMEOUT))
             fail(
@@ -170,13 +170,13 @@ final class RunCoordinator {
                                     "run.no-server", "no server was available for the run; contact an administrator")));
     }
 
-    /// Returns the first node that responds, unless another node already has the job. That happens if this gateway
-    /// has not yet received another gateway's claim.
-    private Optional<NodeName> choose(List<NodeName> candidates, String job) throws InterruptedException {
+    /// Returns the first node that responds, unless another node already has the execution. That happens if this
+    /// gateway has not yet received another gateway's claim.
+    private Optional<NodeName> choose(List<NodeName> candidates, String executionId) throws InterruptedException {
         List<NodeName> responding = new ArrayList<>();
         for (NodeName node : candidates)
             try {
-                if (cluster.at(node).status(job).isPresent()) return Optional.of(node);
+                if (cluster.at(node).status(executionId).isPresent()) return Optional.of(node);
                 responding.add(node);
             } catch (IOException downOrOlder) {
                 log.debug("could not ask a node about a run node={}", node, downOrOlder);
@@ -185,7 +185,7 @@ final class RunCoordinator {
     }
 
     private void poll(PublishedApp app, Run run, NodeName node) throws IOException, InterruptedException {
-        Optional<RunExecutor.Status> status = cluster.at(node).status(jobId(run));
+        Optional<RunExecutor.Status> status = cluster.at(node).status(executionId(run));
         Optional<RunResult> result = status.flatMap(RunExecutor.Status::result);
         if (result.isPresent())
             finish(app, run, run.whyStopped().map(result.get()::explainedBy).orElse(result.get()));
@@ -194,7 +194,7 @@ final class RunCoordinator {
             cancelFollowed();
             fail(app, run, Message.plain("the run did not end within its time limit"));
         } else if (status.isEmpty()) start(app, run, node);
-        else if (run.whyStopped().isPresent()) cluster.at(node).cancel(jobId(run));
+        else if (run.whyStopped().isPresent()) cluster.at(node).cancel(executionId(run));
         else if (status.get().phase() == RunExecutor.Phase.QUEUED) stopUnlessAllowed(app, run);
     }
 
@@ -219,8 +219,8 @@ final class RunCoordinator {
         Map<String, String> environment = new HashMap<>(new ReportLinks(cluster.portal(), app).variables(run));
         run.parameters().ifPresent(it -> environment.put(RunParameters.VARIABLE, it.json()));
         Optional<String> refusal = cluster.at(node)
-                .start(new RunExecutor.Job(
-                        jobId(run),
+                .start(new RunExecutor.Execution(
+                        executionId(run),
                         app,
                         run.version(),
                         schedules.limits().timeout().toSeconds(),
@@ -233,7 +233,7 @@ final class RunCoordinator {
     private void cancelFollowed() throws InterruptedException {
         Optional<NodeName> node = followed.flatMap(run -> run.claim().node());
         try {
-            if (node.isPresent()) cluster.at(node.get()).cancel(jobId(followed.orElseThrow()));
+            if (node.isPresent()) cluster.at(node.get()).cancel(executionId(followed.orElseThrow()));
         } catch (IOException failed) {
             log.warn("could not stop a run guid={} cause=\"{}\"", guid, failed.getMessage());
         }
@@ -255,7 +255,7 @@ final class RunCoordinator {
         listener.finished(app, run.with(result));
     }
 
-    private String jobId(Run run) {
-        return RunExecutor.Job.idOf(guid, run);
+    private String executionId(Run run) {
+        return RunExecutor.Execution.idOf(guid, run);
     }
 }

@@ -196,13 +196,13 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
         return ApiCall.json(200, new RunDetails(RunInfo.of(app, run), lines));
     }
 
-    /// @return empty if the job has not started, or if its node is not responding
+    /// @return empty if the execution has not started, or if its node is not responding
     private Optional<RunExecutor.Status> status(PublishedApp app, Run run) throws InterruptedException {
         Optional<NodeName> node = run.claim().node();
         try {
             return node.isEmpty()
                     ? Optional.empty()
-                    : cluster.at(node.get()).status(RunExecutor.Job.idOf(app.guid(), run));
+                    : cluster.at(node.get()).status(RunExecutor.Execution.idOf(app.guid(), run));
         } catch (IOException noResponse) {
             return Optional.empty();
         }

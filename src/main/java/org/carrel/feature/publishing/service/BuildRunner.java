@@ -56,7 +56,7 @@ public final class BuildRunner implements AutoCloseable {
             ReleaseFiles files,
             Toolchain toolchain,
             TrialStart trial,
-            JobEnvironment environment,
+            RenderEnvironment environment,
             PublishPeers others,
             PublishingRules rules,
             InstantSource time,
@@ -182,13 +182,13 @@ public final class BuildRunner implements AutoCloseable {
         return release;
     }
 
-    private Release buildWithKey(String job, PublishedApp app, AppVersion version, BuildContext context)
+    private Release buildWithKey(String renderId, PublishedApp app, AppVersion version, BuildContext context)
             throws PublishRefusal, IOException, InterruptedException {
         try {
             return parts.toolchain()
-                    .build(parts.environment().start(job, app.guid(), version, Optional.empty(), context));
+                    .build(parts.environment().start(renderId, app.guid(), version, Optional.empty(), context));
         } finally {
-            parts.environment().end(job);
+            parts.environment().end(renderId);
         }
     }
 

@@ -56,33 +56,34 @@ public final class EnvironmentBuilder implements PackageBuilder {
     }
 
     @Override
-    public Job start(Language language, byte[] file, Optional<String> version)
+    public StartedBuild start(Language language, byte[] file, Optional<String> version)
             throws IOException, InterruptedException {
         Digest bundle = parts.archives().put(BundleArchive.ofFile(language.fileName(), file));
         var request = new PublishService.EnvironmentBuild(RandomBytes.hex(8), bundle, language, version);
         try {
             NodeName node = new BuildNodes(parts.others(), parts.builds())
                     .offer((_, service) -> service.buildEnvironment(request));
-            return new Job(request.id(), node, parts.time().instant());
+            return new StartedBuild(request.id(), node, parts.time().instant());
         } catch (PublishRefusal refused) {
             throw new IOException("no server can build the environment: " + reworded(refused.reason()), refused);
         }
     }
 
     @Override
-    public Progress progress(Job job, int first, Duration wait) throws InterruptedException {
+    public Progress progress(StartedBuild started, int first, Duration wait) throws InterruptedException {
         try {
             return parts.others()
-                    .at(job.node())
-                    .status(job.id(), first, wait)
+                    .at(started.node())
+                    .status(started.id(), first, wait)
                     .map(EnvironmentBuilder::progressOf)
-                    .orElseGet(() -> failure("Carrel was restarted on server " + job.node()));
+                    .orElseGet(() -> failure("Carrel was restarted on server " + started.node()));
         } catch (IOException unreachable) {
             // The time limit applies separately to the wait and to the build.
-            Instant deadline = job.startedAt().plus(parts.rules().builds().timeout().multipliedBy(2));
-            if (parts.others().isUnreachable(job.node())
+            Instant deadline =
+                    started.startedAt().plus(parts.rules().builds().timeout().multipliedBy(2));
+            if (parts.others().isUnreachable(started.node())
                     || parts.time().instant().isAfter(deadline))
-                return failure("the server " + job.node() + " stopped responding");
+                return failure("the server " + started.node() + " stopped responding");
             Thread.sleep(PAUSE);
             return new Progress(List.of(), Optional.empty());
         }

@@ -57,7 +57,7 @@ public record ItemRights(
     }
 
     /// A variable such as `R_PROFILE` can run code, so a former owner's variable must not be used with a key.
-    /// @param given the variables of the process. A job may have received them before they were last changed
+    /// @param given the variables of the process. A render may have received them before they were last changed
     public Optional<String> variableProblem(PublishedApp app, Map<String, SecretValue> given) {
         if (!store.hasFormerOwner(app.guid())) return Optional.empty();
         Variables variables = app.variables();

@@ -198,7 +198,7 @@ public final class ReleaseFiles {
                 passing.resolve(UUID.randomUUID().toString()));
     }
 
-    /// Creates an empty file for the result of a build job. The job runs as another system user, so any user who
+    /// Creates an empty file for the result of a build step. The step runs as another system user, so any user who
     /// knows the path can write the file. Only Carrel can read it.
     ///
     /// The caller must later pass the file to `storeOutput` or `discardOutput`.

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Which files of a report `keep-output.pl` publishes. `RenderersTest` uses the real renderers.
 @Needs(Needs.Thing.PERL)
 class OutputRuleTest {
-    private RenderJob job;
+    private RenderStep step;
 
     @BeforeEach
     void createJob(@TempDir Path directory) throws IOException {
-        job = new RenderJob(directory);
-        job.touch("report.Rmd", "private.csv");
-        job.variables.put("CARREL_ENTRY", "report.Rmd");
+        step = new RenderStep(directory);
+        step.touch("report.Rmd", "private.csv");
+        step.variables.put("CARREL_ENTRY", "report.Rmd");
     }
 
     @ParameterizedTest
@@ -39,9 +39,9 @@ class OutputRuleTest {
                 "<textarea id=source>![](img/a&amp;b.png) `[](private.csv)`</textarea>"
             })
     void a_file_that_the_page_refers_to_is_kept(String html) throws Exception {
-        job.touch("img/a&b.png");
+        step.touch("img/a&b.png");
         assertThat(keepPage(html)).isEmpty();
-        assertThat(job.kept()).containsExactly("img/a&b.png", "report.html");
+        assertThat(step.kept()).containsExactly("img/a&b.png", "report.html");
     }
 
     @Test
@@ -51,17 +51,18 @@ class OutputRuleTest {
                 <script>'<a href="private.csv">'</script> <style>/* url(private.csv) */</style>
                 <a title="href='private.csv'" href="https://example.org/private.csv"> <a href="./"> <a href="#a">
                 """)).isEmpty();
-        assertThat(job.kept()).containsExactly("report.html");
+        assertThat(step.kept()).containsExactly("report.html");
     }
 
     @Test
     void links_are_followed_through_pages_and_style_sheets() throws Exception {
-        job.write("more/index.html", "<link href=a.css><a href=../report.html>");
-        job.write("more/a.css", "@import 'b.css';");
-        job.write("more/b.css", "p { background: url(../a%20b.png) }");
-        job.touch("a b.png", "more/private.csv");
+        step.write("more/index.html", "<link href=a.css><a href=../report.html>");
+        step.write("more/a.css", "@import 'b.css';");
+        step.write("more/b.css", "p { background: url(../a%20b.png) }");
+        step.touch("a b.png", "more/private.csv");
         assertThat(keepPage("<a href=more/>")).isEmpty();
-        assertThat(job.kept()).containsExactly("a b.png", "more/a.css", "more/b.css", "more/index.html", "report.html");
+        assertThat(step.kept())
+                .containsExactly("a b.png", "more/a.css", "more/b.css", "more/index.html", "report.html");
     }
 
     @ParameterizedTest
@@ -77,89 +78,89 @@ class OutputRuleTest {
             a.html         | mkfifo a.html             | is not a regular file
             """)
     void a_refused_file_is_logged_even_if_it_is_declared(String name, String setup, String reason) throws Exception {
-        job.touch("../outside.csv", ".Renviron", ".git/config");
-        job.run(setup);
-        job.write("report.html", "<a href='" + name + "'>");
+        step.touch("../outside.csv", ".Renviron", ".git/config");
+        step.run(setup);
+        step.write("report.html", "<a href='" + name + "'>");
         assertThat(keep("", "report.html", name)).contains("broken link in report.html: " + name + " " + reason);
-        assertThat(job.kept()).containsExactly("report.html");
+        assertThat(step.kept()).containsExactly("report.html");
     }
 
     @Test
     void an_output_directory_follows_the_same_rule() throws Exception {
-        job.write("out/index.html", "<a href=linked.csv>");
-        job.touch("linked.csv", "out/a/b.csv", "out/.token", "../outside.csv", "manifest.json", "out/manifest.json");
-        job.run("ln -s ../../outside.csv out/; ln -s a/b.csv out/latest.csv; ln -s .. out/up");
+        step.write("out/index.html", "<a href=linked.csv>");
+        step.touch("linked.csv", "out/a/b.csv", "out/.token", "../outside.csv", "manifest.json", "out/manifest.json");
+        step.run("ln -s ../../outside.csv out/; ln -s a/b.csv out/latest.csv; ln -s .. out/up");
         keep("out", "index.html");
-        assertThat(job.kept()).containsExactly("a/b.csv", "index.html", "latest.csv", "linked.csv");
+        assertThat(step.kept()).containsExactly("a/b.csv", "index.html", "latest.csv", "linked.csv");
     }
 
     @Test
     void a_working_copy_may_link_to_the_files_of_its_app() throws Exception {
-        job.write("../large.mp4", "video");
-        job.run("ln -s ../large.mp4 .");
-        job.variables.put("CARREL_WORKING_COPY", "work");
+        step.write("../large.mp4", "video");
+        step.run("ln -s ../large.mp4 .");
+        step.variables.put("CARREL_WORKING_COPY", "work");
         keepPage("<video src=large.mp4>");
-        assertThat(job.read("large.mp4")).isEqualTo("video");
+        assertThat(step.read("large.mp4")).isEqualTo("video");
     }
 
     @Test
     void the_metadata_declares_output_files_and_attachments() throws Exception {
-        job.touch("a\"b.csv", "c.csv", "d.csv");
-        job.write(".output_metadata.json", """
+        step.touch("a\"b.csv", "c.csv", "d.csv");
+        step.write(".output_metadata.json", """
                 {"rsc_email_body_text": "\\"rsc_output_files\\": \\"private.csv\\" \\\\", "other": [1.5, null, {}],
                  "rsc_output_files": ["a\\"b.csv", ""], "rsc_email_attachments": "\\u0063.csv",
                  "emails": [{"attachments": ["d.csv"]}]}""");
         assertThat(keepPage("")).isEmpty();
-        assertThat(job.kept()).containsExactly(".metadata.json", "a\"b.csv", "c.csv", "d.csv", "report.html");
+        assertThat(step.kept()).containsExactly(".metadata.json", "a\"b.csv", "c.csv", "d.csv", "report.html");
     }
 
     @Test
     void the_attachment_of_a_personal_email_is_not_published() throws Exception {
-        job.touch("out/index.html", "out/private.csv");
-        job.write("out/.output_metadata.json", """
+        step.touch("out/index.html", "out/private.csv");
+        step.write("out/.output_metadata.json", """
                 {"emails": [{"recipients": ["ada@lab.example"], "attachments": ["private.csv"]}]}""");
         keep("out", "index.html");
-        assertThat(job.kept()).containsExactly(".metadata.json", "index.html");
+        assertThat(step.kept()).containsExactly(".metadata.json", "index.html");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_source_is_kept_only_if_the_report_shows_its_code(boolean isShown) throws Exception {
         String chunk = "```{r}\r\n#| label: a\r\nmargin <- 17\r\n```\r\n";
-        job.write("report.Rmd", chunk + "```{r child='part.Rmd'}\n```\n");
-        job.write("part.Rmd", chunk);
-        job.write("report.ipynb", "{\"cells\": [{\"source\": [\"margin <- 17\\n\"], \"cell_type\": \"code\"}]}");
-        job.write("exercise.Rmd", chunk);
-        job.run("ln -s report.Rmd alias.txt");
+        step.write("report.Rmd", chunk + "```{r child='part.Rmd'}\n```\n");
+        step.write("part.Rmd", chunk);
+        step.write("report.ipynb", "{\"cells\": [{\"source\": [\"margin <- 17\\n\"], \"cell_type\": \"code\"}]}");
+        step.write("exercise.Rmd", chunk);
+        step.run("ln -s report.Rmd alias.txt");
         keepPage("<a href=report.Rmd><a href=part.Rmd><a href=report.ipynb><a href=alias.txt><a href=exercise.Rmd>"
                 + (isShown ? "<pre class=r><code>margin <span>&lt;-</span> 17</code></pre>" : ""));
-        if (isShown) assertThat(job.kept()).contains("report.Rmd", "part.Rmd", "report.ipynb", "alias.txt");
-        else assertThat(job.kept()).containsExactly("exercise.Rmd", "report.html");
+        if (isShown) assertThat(step.kept()).contains("report.Rmd", "part.Rmd", "report.ipynb", "alias.txt");
+        else assertThat(step.kept()).containsExactly("exercise.Rmd", "report.html");
     }
 
     @ParameterizedTest
     @CsvSource({"a.png, report.html", "../a.png, docs/report.html"})
     void a_page_stays_in_its_directory_only_if_its_links_need_that(String link, String page) throws Exception {
-        job.touch("a.png", "docs/a.png");
-        job.write("docs/report.html", "<img src=" + link + ">");
+        step.touch("a.png", "docs/a.png");
+        step.write("docs/report.html", "<img src=" + link + ">");
         keep("", "docs/report.html");
-        assertThat(job.kept()).containsExactly("a.png", page);
-        assertThat(job.read(".entry")).isEqualTo(page + "\n");
+        assertThat(step.kept()).containsExactly("a.png", page);
+        assertThat(step.read(".entry")).isEqualTo(page + "\n");
     }
 
     @Test
     void the_list_of_broken_links_is_limited() throws Exception {
-        job.run("seq -f '<a href=%g>' 150 >report.html");
+        step.run("seq -f '<a href=%g>' 150 >report.html");
         assertThat(keep("", "report.html")).hasLineCount(101).endsWith("50 more warnings are not shown.\n");
     }
 
     private String keepPage(String html) throws IOException {
-        job.write("report.html", html);
+        step.write("report.html", html);
         return keep("", "report.html");
     }
 
     private String keep(String... lines) throws IOException {
-        job.write("../rendered", String.join("\n", lines));
-        return job.run("perl ../scripts/keep-output.pl rmarkdown <../rendered");
+        step.write("../rendered", String.join("\n", lines));
+        return step.run("perl ../scripts/keep-output.pl rmarkdown <../rendered");
     }
 }

@@ -23,14 +23,14 @@ class RPackageResolverTest implements RPackageSource {
 
     private final Map<String, RPackage> machine = new HashMap<>();
     private final Map<Digest, Digest> cache = new HashMap<>();
-    private final List<String> jobs = new ArrayList<>();
+    private final List<String> steps = new ArrayList<>();
     private final BuildLog log = new BuildLog(List.of());
     private String offered = "a 1,a 2,b 1,b 2,c 1";
 
     @Test
     void installs_each_package_after_its_dependencies_with_only_those_visible() throws Exception {
         provide(rPackage("a 1", CRAN, "Imports", "c (>= 1), utils"), rPackage("b 1", CRAN), rPackage("c 1", CRAN));
-        assertThat(jobs).containsExactly("look", "c 1 sees 0", "a 1 sees 1", "b 1 sees 0");
+        assertThat(steps).containsExactly("look", "c 1 sees 0", "a 1 sees 1", "b 1 sees 0");
     }
 
     @Test
@@ -40,21 +40,21 @@ class RPackageResolverTest implements RPackageSource {
         assertThat(provide(rPackage("a 1", CRAN), rPackage("b 1-0", CRAN)))
                 .extracting(it -> it.archive().isPresent())
                 .containsExactly(true, false);
-        assertThat(jobs).isEmpty();
+        assertThat(steps).isEmpty();
     }
 
     @Test
     void packages_built_against_a_private_package_are_not_shared() throws Exception {
         provide(rPackage("a 1", CRAN, "Imports", "b"), rPackage("b 1", CRAN, "Imports", "c"), rPackage("c 1", OWN));
         provide(rPackage("a 1", CRAN, "Imports", "b"), rPackage("b 1", CRAN, "Imports", "c"), rPackage("c 1", CRAN));
-        assertThat(jobs).contains("a 1 sees 2", "b 1 sees 1", "c 1 sees 0");
+        assertThat(steps).contains("a 1 sees 2", "b 1 sees 1", "c 1 sees 0");
     }
 
     @Test
     void a_new_version_rebuilds_only_the_packages_that_link_to_it() throws Exception {
         provide(rPackage("a 1", CRAN, "Imports", "b"), rPackage("b 1", CRAN), rPackage("c 1", CRAN, "LinkingTo", "b"));
         provide(rPackage("a 1", CRAN, "Imports", "b"), rPackage("b 2", CRAN), rPackage("c 1", CRAN, "LinkingTo", "b"));
-        assertThat(jobs).containsExactly("look", "b 2 sees 0", "c 1 sees 1");
+        assertThat(steps).containsExactly("look", "b 2 sees 0", "c 1 sees 1");
     }
 
     @Test
@@ -86,7 +86,7 @@ class RPackageResolverTest implements RPackageSource {
     }
 
     private List<InstalledPackage> provide(RPackage... wanted) throws Exception {
-        jobs.clear();
+        steps.clear();
         SortedMap<String, RPackage> packages = new TreeMap<>();
         for (RPackage one : wanted) packages.put(one.name(), one);
         return new RPackageResolver(new RLock(packages, CRAN), this, "debian 12, R 4.2", log).provide(List.of());
@@ -117,14 +117,14 @@ class RPackageResolverTest implements RPackageSource {
 
     @Override
     public RAvailablePackages search(RPackage.Repositories repositories, List<RPackage> wanted) {
-        jobs.add("look");
+        steps.add("look");
         return new RAvailablePackages(
                 offered.replaceAll("(\\w) (\\d),?", "Package: $1\nVersion: $2\n\n"), repositories);
     }
 
     @Override
     public Digest install(RAvailablePackages.Offer offer, List<Digest> seen, Digest key) {
-        jobs.add(offer.rPackage() + " sees " + seen.size());
+        steps.add(offer.rPackage() + " sees " + seen.size());
         cache.put(key, key);
         return key;
     }

@@ -19,22 +19,22 @@ class RenderersTest {
     /// This value changes if any language evaluates it.
     private static final String LIKE_CODE = "!r 6*7 \"+'\\n `r 6*7` $(id)";
 
-    private RenderJob job;
+    private RenderStep step;
 
     @BeforeEach
     void createJob(@TempDir Path directory) throws IOException {
-        job = new RenderJob(directory);
-        job.touch("private.csv", "method.txt");
-        job.variables.put("CARREL_PARAMETERS", Json.text(Map.of("port", LIKE_CODE, "days", "21")));
+        step = new RenderStep(directory);
+        step.touch("private.csv", "method.txt");
+        step.variables.put("CARREL_PARAMETERS", Json.text(Map.of("port", LIKE_CODE, "days", "21")));
     }
 
     @Test
     @Needs(Needs.Thing.RMARKDOWN)
     void r_markdown_gets_parameters_and_keeps_its_files_and_metadata() throws Exception {
-        job.variables.put(
+        step.variables.put(
                 "CARREL_PARAMETERS", Json.text(Map.of("port", LIKE_CODE, "days", "21.0", "zip", 3_000_000_000L)));
-        job.touch("logo.png");
-        job.write("report.Rmd", """
+        step.touch("logo.png");
+        step.write("report.Rmd", """
                 ---
                 output: html_fragment
                 params: {port: Brest, days: 1, zip: "01234"}
@@ -48,10 +48,10 @@ class RenderersTest {
                 ```
                 [Method](method.txt), [source](report.Rmd)
                 """);
-        assertThat(job.render("rmarkdown", "report.Rmd")).contains("report.Rmd is not published");
-        assertThat(job.kept()).containsExactly(".metadata.json", "logo.png", "method.txt", "report.html", "tides.txt");
-        assertThat(job.read("tides.txt")).isEqualTo(LIKE_CODE + " 42 3000000000");
-        assertThat(job.read(".metadata.json")).contains("\"rsc_email_suppress_scheduled\":true");
+        assertThat(step.render("rmarkdown", "report.Rmd")).contains("report.Rmd is not published");
+        assertThat(step.kept()).containsExactly(".metadata.json", "logo.png", "method.txt", "report.html", "tides.txt");
+        assertThat(step.read("tides.txt")).isEqualTo(LIKE_CODE + " 42 3000000000");
+        assertThat(step.read(".metadata.json")).contains("\"rsc_email_suppress_scheduled\":true");
     }
 
     @ParameterizedTest
@@ -63,11 +63,11 @@ class RenderersTest {
     void a_notebook_runs_in_its_language_and_keeps_its_files(String language, String hidden, String code)
             throws Exception {
         writeNotebook(language, code);
-        job.variables.put("CARREL_HIDDEN_INPUT", hidden);
-        String log = job.render("notebook", "report.ipynb");
-        assertThat(job.kept()).as(log).contains("method.txt", "report.html").doesNotContain("private.csv");
-        assertThat(job.kept().contains("report.ipynb")).isEqualTo(hidden.equals("NONE"));
-        assertThat(job.read("tides.txt")).isEqualTo(LIKE_CODE + " 42");
+        step.variables.put("CARREL_HIDDEN_INPUT", hidden);
+        String log = step.render("notebook", "report.ipynb");
+        assertThat(step.kept()).as(log).contains("method.txt", "report.html").doesNotContain("private.csv");
+        assertThat(step.kept().contains("report.ipynb")).isEqualTo(hidden.equals("NONE"));
+        assertThat(step.read("tides.txt")).isEqualTo(LIKE_CODE + " 42");
     }
 
     @ParameterizedTest
@@ -79,19 +79,19 @@ class RenderersTest {
             """)
     void a_notebook_that_cannot_run_says_why(String language, String parameters, String error) throws Exception {
         writeNotebook(language, "");
-        job.variables.put("CARREL_PARAMETERS", parameters);
-        assertThat(job.render("notebook", "report.ipynb")).contains("Error: " + error);
+        step.variables.put("CARREL_PARAMETERS", parameters);
+        assertThat(step.render("notebook", "report.ipynb")).contains("Error: " + error);
     }
 
     @Test
     @LongScenario("published-kinds")
     void a_site_that_renders_beside_its_sources_does_not_publish_them() throws Exception {
-        job.variables.remove("CARREL_PARAMETERS");
-        job.write("_site.yml", "output_dir: '.'\nexclude: [private.csv]\n");
-        job.write("index.Rmd", "---\ntitle: A\n---\n");
-        job.touch("helper.R");
-        String log = job.render("rmarkdown", "index.Rmd");
-        assertThat(job.kept())
+        step.variables.remove("CARREL_PARAMETERS");
+        step.write("_site.yml", "output_dir: '.'\nexclude: [private.csv]\n");
+        step.write("index.Rmd", "---\ntitle: A\n---\n");
+        step.touch("helper.R");
+        String log = step.render("rmarkdown", "index.Rmd");
+        assertThat(step.kept())
                 .as(log)
                 .filteredOn(name -> !name.startsWith("site_libs/"))
                 .containsExactly("index.html", "method.txt");
@@ -100,7 +100,7 @@ class RenderersTest {
     @Test
     @LongScenario("published-kinds")
     void quarto_gets_parameters_and_keeps_its_files_and_metadata() throws Exception {
-        job.write("report.qmd", """
+        step.write("report.qmd", """
                 ---
                 format: email
                 email-attachments: [tides.txt]
@@ -120,18 +120,18 @@ class RenderersTest {
                 Hello
                 :::
                 """);
-        String log = job.render("quarto", "report.qmd");
-        assertThat(job.kept())
+        String log = step.render("quarto", "report.qmd");
+        assertThat(step.kept())
                 .as(log)
                 .contains("method.txt", "report.html")
                 .doesNotContain("private.csv", "report.qmd")
                 .noneMatch(name -> name.startsWith("email-preview"));
-        assertThat(job.read("tides.txt")).isEqualTo(LIKE_CODE + " 42");
-        assertThat(job.read(".metadata.json")).contains("High tide");
+        assertThat(step.read("tides.txt")).isEqualTo(LIKE_CODE + " 42");
+        assertThat(step.read(".metadata.json")).contains("High tide");
     }
 
     private void writeNotebook(String language, String code) throws IOException {
-        job.write("report.ipynb", """
+        step.write("report.ipynb", """
                 {"nbformat": 4, "nbformat_minor": 4, "cells": [
                   {"cell_type": "code", "execution_count": null, "outputs": [], "metadata": {"tags": ["parameters"]},
                    "source": ["port = 'Brest'\\n", "days = 1 # at least"]},

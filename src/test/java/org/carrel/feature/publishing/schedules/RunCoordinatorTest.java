@@ -157,7 +157,7 @@ class RunCoordinatorTest {
         cluster.runTime = Duration.ofDays(1);
         cluster.pass(205);
         assertThat(firstError()).contains("time limit");
-        assertThat(first.jobs.values()).anyMatch(it -> !it.succeeded());
+        assertThat(first.runsById.values()).anyMatch(it -> !it.succeeded());
     }
 
     @Test
@@ -221,7 +221,7 @@ class RunCoordinatorTest {
         cluster.publishing.deleted = true;
         cluster.pass(90);
         assertThat(cluster.executions).hasSize(1);
-        assertThat(first.jobs.values()).singleElement().matches(it -> !it.succeeded());
+        assertThat(first.runsById.values()).singleElement().matches(it -> !it.succeeded());
     }
 
     @Test

@@ -32,7 +32,7 @@ import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.web.rest.Route;
 
-/// Gateways with real stores and coordinators, and with a simulated network and simulated jobs. They share one report,
+/// Gateways with real stores and coordinators, and with a simulated network and simulated runs. They share one report,
 /// which ada owns.
 public final class ScheduleFixture {
     public static final String DAILY = "{\"frequency\":\"daily\",\"time\":\"07:30\",\"zone\":\"Europe/Paris\"}";
@@ -45,9 +45,9 @@ public final class ScheduleFixture {
     /// In the order in which they take turns.
     final List<Machine> machines;
     private final Stores.Followers followers = new Stores.Followers();
-    /// The ID of each job that was started, on any node.
+    /// The ID of each run that was started, on any node.
     final List<String> executions = new ArrayList<>();
-    /// The parameters of each job that was started, as JSON.
+    /// The parameters of each run that was started, as JSON.
     final List<String> parameters = new ArrayList<>();
 
     final List<Run> reported = new ArrayList<>();
@@ -101,8 +101,8 @@ public final class ScheduleFixture {
     final class Machine implements RunCluster, RunExecutor {
         final NodeName name;
         final MemoryDisk disk = new MemoryDisk();
-        /// The result that each job will have when its time has come.
-        final Map<String, RunResult> jobs = new HashMap<>();
+        /// The result that each run will have when its time has come.
+        final Map<String, RunResult> runsById = new HashMap<>();
         ReplicatedStore store;
         Schedules schedules;
         RunCoordinator coordinator;
@@ -121,7 +121,7 @@ public final class ScheduleFixture {
             restart();
         }
 
-        /// Keeps only the disk and the jobs.
+        /// Keeps only the disk and the runs.
         final void restart() {
             store = Stores.on(disk, clock);
             schedules = open(store);
@@ -195,24 +195,24 @@ public final class ScheduleFixture {
         }
 
         @Override
-        public Optional<String> start(Job job) throws IOException {
+        public Optional<String> start(Execution execution) throws IOException {
             if (refusal.isPresent()) return refusal;
             RunResult success = new RunResult(
                     clock.instant().plus(runTime),
                     Optional.empty(),
-                    Optional.of(ArchiveStore.digest(name + job.id())),
+                    Optional.of(ArchiveStore.digest(name + execution.id())),
                     Optional.empty());
-            if (jobs.putIfAbsent(job.id(), success) == null) {
-                executions.add(job.id());
-                parameters.add(job.environment().getOrDefault(RunParameters.VARIABLE, ""));
+            if (runsById.putIfAbsent(execution.id(), success) == null) {
+                executions.add(execution.id());
+                parameters.add(execution.environment().getOrDefault(RunParameters.VARIABLE, ""));
             }
             if (losesStartResponse) throw new IOException("connection reset");
             return Optional.empty();
         }
 
         @Override
-        public Optional<RunExecutor.Status> status(String job) {
-            return Optional.ofNullable(jobs.get(job))
+        public Optional<RunExecutor.Status> status(String id) {
+            return Optional.ofNullable(runsById.get(id))
                     .map(result -> new RunExecutor.Status(
                             phase,
                             List.of("live line"),
@@ -220,8 +220,8 @@ public final class ScheduleFixture {
         }
 
         @Override
-        public void cancel(String job) {
-            jobs.replace(job, RunResult.failure(clock.instant(), Message.plain("stopped")));
+        public void cancel(String id) {
+            runsById.replace(id, RunResult.failure(clock.instant(), Message.plain("stopped")));
         }
     }
 }

@@ -471,11 +471,11 @@ class ContentKeysTest {
         return identities.identify(head, Origin.PORTAL) instanceof Identity.Known;
     }
 
-    private String key(String job) throws Exception {
-        return start(job).getOrDefault(ContentKey.VARIABLE, "");
+    private String key(String renderId) throws Exception {
+        return start(renderId).getOrDefault(ContentKey.VARIABLE, "");
     }
 
-    private Map<String, String> start(String job, String... ownVariables) throws Exception {
+    private Map<String, String> start(String renderId, String... ownVariables) throws Exception {
         AppVersion version = app().history().live().orElseThrow();
         Map<String, SecretValue> own =
                 Stream.of(ownVariables).collect(Collectors.toMap(it -> it, _ -> new SecretValue("own")));
@@ -486,7 +486,7 @@ class ContentKeysTest {
                 node.files,
                 new BuildLog(List.of()),
                 new BackgroundQueue().newTurn());
-        return environment.start(job, report, version, parameters, context).secrets().entrySet().stream()
+        return environment.start(renderId, report, version, parameters, context).secrets().entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().value()));
     }
 

@@ -43,13 +43,13 @@ class EnvironmentBuilderTest {
         cluster.close();
     }
 
-    private PackageBuilder.Job start() throws Exception {
+    private PackageBuilder.StartedBuild start() throws Exception {
         return cluster.node(1).environments.start(Language.R, new byte[] {'x'}, Optional.empty());
     }
 
-    private PackageBuilder.Result resultOf(PackageBuilder.Job job) throws Exception {
+    private PackageBuilder.Result resultOf(PackageBuilder.StartedBuild started) throws Exception {
         Callable<Optional<PackageBuilder.Result>> result = () ->
-                cluster.node(2).environments.progress(job, 0, Duration.ZERO).result();
+                cluster.node(2).environments.progress(started, 0, Duration.ZERO).result();
         Await.until("the build ends", () -> result.call().isPresent());
         return result.call().orElseThrow();
     }
@@ -133,12 +133,12 @@ class EnvironmentBuilderTest {
     @Test
     void a_build_fails_if_its_node_is_lost_or_restarted() throws Exception {
         cluster.buildLatch = new CountDownLatch(1);
-        PackageBuilder.Job job = start();
+        PackageBuilder.StartedBuild started = start();
         cluster.node(1).isPartitioned = true;
         cluster.node(1).isUnreachable = true;
-        assertThat(resultOf(job).error()).contains("n1 stopped responding");
+        assertThat(resultOf(started).error()).contains("n1 stopped responding");
         cluster.restart(1);
-        assertThat(resultOf(job).error()).contains("restarted on server n1");
+        assertThat(resultOf(started).error()).contains("restarted on server n1");
     }
 
     @Test

@@ -238,7 +238,7 @@ class RunOutputsTest {
     @Test
     void a_queued_run_gets_and_redacts_the_secrets_that_are_current_when_it_starts() throws Exception {
         gateway.publishing.setVariables(BEN, guid, Map.of("OLD", Optional.of(new SecretValue("hunter22"))));
-        for (String job : List.of("a", "b", "queued")) start(job);
+        for (String executionId : List.of("a", "b", "queued")) start(executionId);
         await(() -> renderer.starts.get() >= 2);
         gateway.publishing.setVariables(
                 BEN, guid, Map.of("OLD", Optional.empty(), "NEW", Optional.of(new SecretValue("hunter33"))));
@@ -250,7 +250,7 @@ class RunOutputsTest {
 
     @Test
     void a_queued_run_keeps_its_parameters_through_a_restart() throws Exception {
-        for (String job : List.of("a", "b")) start(job);
+        for (String executionId : List.of("a", "b")) start(executionId);
         await(() -> renderer.starts.get() == 2);
         environment = Map.of(RunParameters.VARIABLE, "{\"year\":2025}");
         start("queued");
@@ -641,28 +641,28 @@ class RunOutputsTest {
                 .succeeded());
     }
 
-    private void start(String job) throws Exception {
-        assertThat(executor.start(new RunExecutor.Job(job, app(), live().id(), 60, environment)))
+    private void start(String executionId) throws Exception {
+        assertThat(executor.start(new RunExecutor.Execution(executionId, app(), live().id(), 60, environment)))
                 .isEmpty();
     }
 
-    private void startFor(String publisher, String job) throws Exception {
+    private void startFor(String publisher, String executionId) throws Exception {
         ObjectNode app = ((ObjectNode) Json.tree(app())).set("publisher", Json.tree(new UserId(publisher)));
-        assertThat(executor.start(new RunExecutor.Job(
-                        job, Json.readResponse(app, PublishedApp.class), live().id(), 60, environment)))
+        assertThat(executor.start(new RunExecutor.Execution(
+                        executionId, Json.readResponse(app, PublishedApp.class), live().id(), 60, environment)))
                 .isEmpty();
     }
 
-    private RunResult resultOf(String job) throws Exception {
-        await(() -> executor.status(job).orElseThrow().result().isPresent());
-        return executor.status(job).orElseThrow().result().orElseThrow();
+    private RunResult resultOf(String executionId) throws Exception {
+        await(() -> executor.status(executionId).orElseThrow().result().isPresent());
+        return executor.status(executionId).orElseThrow().result().orElseThrow();
     }
 
     private Run run(String ending) throws Exception {
-        String job = UUID.randomUUID().toString();
+        String executionId = UUID.randomUUID().toString();
         renderer.endings.add(ending);
-        start(job);
-        return save(resultOf(job));
+        start(executionId);
+        return save(resultOf(executionId));
     }
 
     private Run save(RunResult result) throws IOException {

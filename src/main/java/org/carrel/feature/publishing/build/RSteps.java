@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Provides R packages from this machine, from the cache, or from a repository. The build jobs `look.R` and `install.R`
-/// access the repositories.
-record RJobs(InstalledTool r, BuildJobRunner jobRunner) implements RPackageSource {
+/// Provides R packages from this machine, from the cache, or from a repository. The build steps `look.R` and
+/// `install.R` access the repositories.
+record RSteps(InstalledTool r, BuildStepRunner stepRunner) implements RPackageSource {
     /// The maximum size of the list of available packages. The list for all of CRAN is about 5 MB.
     private static final int MAX_INDEX_BYTES = 64 << 20;
 
@@ -29,7 +29,7 @@ record RJobs(InstalledTool r, BuildJobRunner jobRunner) implements RPackageSourc
 
     @Override
     public Optional<Digest> cached(Digest key) throws IOException {
-        return jobRunner.files().cached(key);
+        return stepRunner.files().cached(key);
     }
 
     @Override
@@ -42,7 +42,7 @@ record RJobs(InstalledTool r, BuildJobRunner jobRunner) implements RPackageSourc
                         "CARREL_UNDESCRIBED",
                                 names(wanted.stream()
                                         .filter(it -> it.dependencies().isEmpty()))));
-        BundleFiles found = jobRunner.filesOf(jobRunner.runRequired(step));
+        BundleFiles found = stepRunner.filesOf(stepRunner.runRequired(step));
         Optional<byte[]> offers = found.bytes("OFFERS", MAX_INDEX_BYTES);
         return new RAvailablePackages(offers.map(BundleFiles::text).orElse(""), repositories);
     }
@@ -53,26 +53,26 @@ record RJobs(InstalledTool r, BuildJobRunner jobRunner) implements RPackageSourc
 
     @Override
     public Digest install(RAvailablePackages.Offer offer, List<Digest> dependencies, Digest key)
-            throws IOException, JobFailure, PublishRefusal, InterruptedException {
+            throws IOException, StepFailure, PublishRefusal, InterruptedException {
         RPackage it = offer.rPackage();
         if (!RRepositories.isAddress(offer.address()))
             throw PublishRefusal.badRequest("the package repository has no valid download URL for " + it
                     + "; contact the repository's maintainer");
-        Digest archive = jobRunner.run(BuildStep.of("installing " + it, "Rscript", "install.R")
+        Digest archive = stepRunner.run(BuildStep.of("installing " + it, "Rscript", "install.R")
                 .withPackages(dependencies)
                 .withEnvironment(Map.of(
                         "CARREL_PACKAGE", it.name(),
                         "CARREL_ADDRESS", offer.address(),
                         "CARREL_INSIDE", it.from() instanceof RPackage.GitHub(var _, var inside) ? inside : "")));
         // The archive must contain only the package's own directory. An extra directory could replace another package
-        // in the jobs that use this archive.
-        try (Stream<Path> made = Files.list(jobRunner.files().tree(archive))) {
+        // in the steps that use this archive.
+        try (Stream<Path> made = Files.list(stepRunner.files().tree(archive))) {
             if (!made.map(top -> String.valueOf(top.getFileName())).toList().equals(List.of(it.name())))
                 throw PublishRefusal.badRequest(
                         "the package " + it + " installed files in the R library outside its own"
                                 + " directory; report this to the package's author");
         }
-        jobRunner.files().cache(key, archive);
+        stepRunner.files().cache(key, archive);
         return archive;
     }
 }

@@ -27,10 +27,10 @@ import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.PrivateEnvironment;
 
-/// Runs the jobs of one build through `job.sh`. Each job gets its own temporary system user, and leaves behind only an
-/// archive of its result.
+/// Runs the steps of one build through `job.sh`. Each step gets its own temporary system user, and leaves behind only
+/// an archive of its result.
 /// @param tools the tool versions that the build uses
-record BuildJobRunner(
+record BuildStepRunner(
         BackgroundWorkloads errands,
         LocalLauncher launcher,
         ToolDirectory directory,
@@ -38,7 +38,7 @@ record BuildJobRunner(
         BuildContext context,
         PublishingRules rules,
         InstantSource time) {
-    /// A job's disk limit as a multiple of `publishing.size`. Downloaded, unpacked, compiled and installed files
+    /// A step's disk limit as a multiple of `publishing.size`. Downloaded, unpacked, compiled and installed files
     /// all exist at the same time.
     private static final int DISK_FACTOR = 4;
     private static final int CPU_SHARE = 500;
@@ -55,20 +55,21 @@ record BuildJobRunner(
         return context.log();
     }
 
-    /// @return the archive of the job's result
-    /// @throws PublishRefusal if the job exceeds a limit
-    Digest run(BuildStep step) throws JobFailure, IOException, PublishRefusal, InterruptedException {
+    /// @return the archive of the step's result
+    /// @throws PublishRefusal if the step exceeds a limit
+    Digest run(BuildStep step) throws StepFailure, IOException, PublishRefusal, InterruptedException {
         Path outputFile = files().createOutputFile();
         try {
             Map<String, String> variables = variables(step, outputFile);
-            BuildJobMonitor watch = new BuildJobMonitor(
+            BuildStepMonitor watch = new BuildStepMonitor(
                     step.description(), ". Packages that are already installed are kept", context, rules, time);
-            try (RunningWorkload job = errands.start((id, endpoint) -> spec(id, endpoint, step, variables, Map.of()))) {
-                watch.follow(job, () -> {});
+            try (RunningWorkload workload =
+                    errands.start((id, endpoint) -> spec(id, endpoint, step, variables, Map.of()))) {
+                watch.follow(workload, () -> {});
             } catch (LaunchException failed) {
                 throw new PublishRefusal(503, step.description() + " could not be started: " + failed.getMessage());
             }
-            // Store the result only now, when none of the job's processes can modify it.
+            // Store the result only now, when none of the step's processes can modify it.
             return files().storeOutput(outputFile);
         } finally {
             files().discardOutput(outputFile);
@@ -79,12 +80,12 @@ record BuildJobRunner(
     Digest runRequired(BuildStep step) throws IOException, PublishRefusal, InterruptedException {
         try {
             return run(step);
-        } catch (JobFailure failed) {
+        } catch (StepFailure failed) {
             throw failed.refusal();
         }
     }
 
-    /// Starts a job that continues while Carrel restarts.
+    /// Starts a step that continues while Carrel restarts.
     Handle startResumable(SessionId id, BuildStep step, Path outputFile)
             throws IOException, PublishRefusal, InterruptedException {
         try {
@@ -122,9 +123,9 @@ record BuildJobRunner(
             BuildStep step,
             Map<String, String> variables,
             Map<String, String> startupFiles) {
-        Path jobDirectory = launcher.directory(id);
+        Path stepDirectory = launcher.directory(id);
         Map<String, String> environment =
-                new HashMap<>(directory.environment(tools, jobDirectory.resolve("tmp/library")));
+                new HashMap<>(directory.environment(tools, stepDirectory.resolve("tmp/library")));
         environment.putAll(variables);
         List<String> arguments = new ArrayList<>(List.of(
                 "sh",
@@ -136,6 +137,6 @@ record BuildJobRunner(
         LaunchSpec spec =
                 new LaunchSpec(id, new Visitor(id.value()), arguments, environment, "", endpoint, startupFiles, limits);
         return PrivateEnvironment.wrap(
-                spec, step.hasSecrets() ? Published.withDefaults(context.secrets()) : Map.of(), jobDirectory);
+                spec, step.hasSecrets() ? Published.withDefaults(context.secrets()) : Map.of(), stepDirectory);
     }
 }

@@ -32,15 +32,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests which jobs of a build get the content key and the owners' variables.
-class BuildJobRunnerTest {
+/// Tests which steps of a build get the content key and the owners' variables.
+class BuildStepRunnerTest {
     private static final Digest BUNDLE = new Digest("ab".repeat(32));
     private static final String KEY = "the-content-key";
     private static final String VARIABLE = "an-owners-value";
 
     private final List<LaunchSpec> launches = new ArrayList<>();
     private Path bundle;
-    private BuildJobRunner runner;
+    private BuildStepRunner runner;
 
     @BeforeEach
     void open(@TempDir Path directory) throws Exception {
@@ -49,7 +49,7 @@ class BuildJobRunnerTest {
         var files = new ReleaseFiles(directory, TestContent.in(directory.resolve("archives")), 1 << 20, clock);
         var secrets = Map.of(ContentKey.VARIABLE, new SecretValue(KEY), "TOKEN", new SecretValue(VARIABLE));
         LocalLauncher launcher = recordingLauncher(directory);
-        runner = new BuildJobRunner(
+        runner = new BuildStepRunner(
                 BackgroundWorkloads.open(launcher, directory.resolve("jobs")),
                 launcher,
                 new ToolDirectory(directory),
@@ -70,12 +70,12 @@ class BuildJobRunnerTest {
 
     @Test
     void installing_r_packages_gets_neither() {
-        RJobs jobs = new RJobs(installed(Tool.R), runner);
+        RSteps steps = new RSteps(installed(Tool.R), runner);
         var repositories = new RPackage.Repositories(List.of());
         var wanted = new RPackage("here", new DottedVersion("1.0"), repositories, Optional.empty());
         var offer = new RAvailablePackages.Offer(wanted, "file:///here.tar.gz");
-        assertNoSecrets("look.R", () -> jobs.search(repositories, List.of(wanted)));
-        assertNoSecrets("install.R", () -> jobs.install(offer, List.of(), BUNDLE));
+        assertNoSecrets("look.R", () -> steps.search(repositories, List.of(wanted)));
+        assertNoSecrets("install.R", () -> steps.install(offer, List.of(), BUNDLE));
     }
 
     @Test
@@ -90,12 +90,12 @@ class BuildJobRunnerTest {
         }
     }
 
-    private void assertNoSecrets(String script, ThrowingCallable job) {
-        assertThat(inputsOf(job)).contains(script).doesNotContain(KEY, VARIABLE);
+    private void assertNoSecrets(String script, ThrowingCallable step) {
+        assertThat(inputsOf(step)).contains(script).doesNotContain(KEY, VARIABLE);
     }
 
-    private String inputsOf(ThrowingCallable job) {
-        assertThatThrownBy(job).hasMessageContaining("only recorded");
+    private String inputsOf(ThrowingCallable step) {
+        assertThatThrownBy(step).hasMessageContaining("only recorded");
         LaunchSpec spec = launches.removeLast();
         return spec.program().argv() + " " + spec.program().environment() + " "
                 + spec.program().files();

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Runs the render scripts in a directory that is laid out like that of a build job.
-final class RenderJob {
+/// Runs the render scripts in a directory that is laid out like that of a build step.
+final class RenderStep {
     final Map<String, String> variables = new HashMap<>();
     private final Path directory;
 
-    RenderJob(Path directory) throws IOException {
+    RenderStep(Path directory) throws IOException {
         this.directory = directory;
         Files.createDirectories(directory.resolve("result"));
         Files.createDirectories(directory.resolve("scripts"));

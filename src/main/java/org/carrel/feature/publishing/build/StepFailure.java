@@ -2,9 +2,9 @@ package org.carrel.feature.publishing.build;
 
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Thrown when a build job fails without exceeding any limit. The build may continue with an alternative approach.
-final class JobFailure extends Exception {
-    JobFailure(String message) {
+/// Thrown when a build step fails without exceeding any limit. The build may continue with an alternative approach.
+final class StepFailure extends Exception {
+    StepFailure(String message) {
         super(message);
     }
 

@@ -20,13 +20,13 @@ import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.session.agent.BackgroundQueue;
 
-/// Monitors one build job until it ends, and copies the job's output to the build log. The job is untrusted, so this
+/// Monitors one build step until it ends, and copies the step's output to the build log. The step is untrusted, so this
 /// class enforces the limits that the kernel does not.
-final class BuildJobMonitor {
+final class BuildStepMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration MEMORY_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final long MAX_OUTPUT_BYTES = 32L << 20;
-    /// A build job is stopped if the free disk space falls below this amount.
+    /// A build step is stopped if the free disk space falls below this amount.
     private static final long MIN_FREE_BYTES = 256L << 20;
     private static final int MAX_LINE_BYTES = 2000;
     /// The number of output lines that are searched for the cause of a failure.
@@ -48,9 +48,9 @@ final class BuildJobMonitor {
     private final Deque<String> last = new ArrayDeque<>();
     private long printed;
 
-    /// @param description the job's description, as in `BuildStep`
+    /// @param description the step's description, as in `BuildStep`
     /// @param limitNote is appended to the message about an exceeded limit
-    BuildJobMonitor(
+    BuildStepMonitor(
             String description, String limitNote, BuildContext context, PublishingRules rules, InstantSource time) {
         this.description = description;
         this.limitNote = limitNote;
@@ -59,13 +59,13 @@ final class BuildJobMonitor {
         this.time = time;
     }
 
-    /// Waits for the job, and returns normally only if it succeeds.
-    void follow(RunningWorkload job, Renderer.StopCheck stopCheck)
-            throws JobFailure, IOException, PublishRefusal, InterruptedException {
-        FileStore disk = Files.getFileStore(job.log());
+    /// Waits for the step, and returns normally only if it succeeds.
+    void follow(RunningWorkload workload, Renderer.StopCheck stopCheck)
+            throws StepFailure, IOException, PublishRefusal, InterruptedException {
+        FileStore disk = Files.getFileStore(workload.log());
         long floor = Math.min(MIN_FREE_BYTES, disk.getUsableSpace() / 2);
-        try (InputStream output = Files.newInputStream(job.log())) {
-            for (long polls = 1; job.status() instanceof WorkloadStatus.Alive; polls++) {
+        try (InputStream output = Files.newInputStream(workload.log())) {
+            for (long polls = 1; workload.status() instanceof WorkloadStatus.Alive; polls++) {
                 read(output);
                 stopCheck.run();
                 if (time.instant().isAfter(context.deadline()))
@@ -76,20 +76,20 @@ final class BuildJobMonitor {
                             507,
                             description + " was stopped because the server's disk is full; contact an administrator");
                 if (polls % MEMORY_CHECK_INTERVAL.dividedBy(POLL_INTERVAL) == 0
-                        && job.usage().pssBytes() > rules.builds().memoryBytes()) throw memoryLimitExceeded();
-                if (context.turn().mustStop(job)) throw shortage();
+                        && workload.usage().pssBytes() > rules.builds().memoryBytes()) throw memoryLimitExceeded();
+                if (context.turn().mustStop(workload)) throw shortage();
                 Thread.sleep(POLL_INTERVAL);
             }
             read(output);
             endLine();
         }
         // If there is no exit status, the kernel may have killed the shell that reports it.
-        int status = job.status() instanceof WorkloadStatus.Exited(var exitStatus) ? exitStatus : KILLED;
+        int status = workload.status() instanceof WorkloadStatus.Exited(var exitStatus) ? exitStatus : KILLED;
         if (status == 0) return;
         if (status == FILE_TOO_LARGE || outputMatches(DISK)) throw limitExceeded("the disk space limit", "size");
         if (status == KILLED || outputMatches(MEMORY))
             throw context.turn().isLimitLowered() ? shortage() : memoryLimitExceeded();
-        throw new JobFailure(description + " failed: " + BuildDiagnosis.of(List.copyOf(last)));
+        throw new StepFailure(description + " failed: " + BuildDiagnosis.of(List.copyOf(last)));
     }
 
     private void read(InputStream output) throws IOException, PublishRefusal {
