@@ -79,14 +79,23 @@ final class AlertNotifier {
     private void sendOutages(View view, Instant now) throws InterruptedException {
         for (NodeOutageDetector.Event event : outages.check(view, now))
             for (Recipient recipient : recipients)
-                if (sendsOutageOf(event.node(), recipient, view)) recipient.enqueue(Notification.of(event));
+                if (sendsOutage(event, recipient, view, now)) recipient.enqueue(Notification.of(event));
         for (Recipient recipient : recipients) recipient.sendQueued(now);
     }
 
-    /// A node does not know of its own outage, so one of the others sends. Agents send only if no gateway can.
-    private boolean sendsOutageOf(NodeName subject, Recipient recipient, View view) {
-        List<OtherNode> witnesses =
-                responding(view).filter(it -> !it.name().equals(subject)).toList();
+    /// One of the nodes that saw the outage start sends it. An agent sends only if no gateway saw it.
+    private boolean sendsOutage(NodeOutageDetector.Event event, Recipient recipient, View view, Instant now) {
+        Instant start = switch (event) {
+            case NodeOutageDetector.Event.Down down -> down.since();
+            case NodeOutageDetector.Event.Recovered recovered -> now.minus(recovered.after());
+        };
+        List<OtherNode> witnesses = responding(view)
+                .filter(it -> !it.name().equals(event.node()))
+                .filter(it -> it.state() != OtherNode.State.JOINING && it.state() != OtherNode.State.LEAVING)
+                .filter(it -> it.hint()
+                        .filter(hint -> hint.facts().since().isAfter(start))
+                        .isEmpty())
+                .toList();
         // COMPAT(0.17.0): older nodes send an outage if their name sorts first, and expect the same of this node.
         if (MinimumVersion.V0_18.isMissedByANode(view))
             return witnesses.stream()

@@ -1,3 +1,3 @@
 /// Notifies administrators by webhook or email. Start with `AlertsFeature`. `AlertNotifier` reports lasting alerts, and
-/// `OutageNotifier` reports nodes that stop responding.
+/// the outages that `NodeOutageDetector` finds.
 package org.carrel.feature.alerts;

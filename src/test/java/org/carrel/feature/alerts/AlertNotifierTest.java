@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
@@ -51,6 +52,7 @@ class AlertNotifierTest {
         boolean wantsAlerts = true;
         String version = "test";
         Instant lastSeen = clock.instant();
+        Instant startedAt = clock.instant();
         boolean canSend = true;
         ReplicatedStore store;
         Recipient recipient;
@@ -63,6 +65,7 @@ class AlertNotifierTest {
         }
 
         void restart() throws IOException {
+            startedAt = clock.instant();
             store = Stores.on(disk, clock);
             recipient = new Recipient("ada", "ada@lab.example", wantsAlerts, notification -> {
                 if (!canSend) throw new IOException("refused");
@@ -79,7 +82,7 @@ class AlertNotifierTest {
             OtherNode up = TestMembers.withVersion(number, version);
             var hint = up.hint()
                     .map(it -> new OtherNode.Hint(
-                            it.facts(),
+                            NodeFacts.empty(name, version, startedAt, it.facts().capacity()),
                             it.peerAddress(),
                             it.labels(),
                             it.apps(),
@@ -145,6 +148,23 @@ class AlertNotifierTest {
         interrupt(nodes.getFirst());
         assertThat(outages)
                 .containsExactly("n2 node-silent n3", "n2 node-back n3", "n3 node-silent n1", "n3 node-back n1");
+    }
+
+    @Test
+    void an_agent_reports_an_outage_that_started_while_the_gateway_was_off() throws Exception {
+        new Node().isGateway = false;
+        Node gateway = new Node();
+        Node lost = new Node();
+        runMinutes(1);
+        gateway.isUp = false;
+        lost.isUp = false;
+        runMinutes(3);
+        gateway.restart();
+        gateway.isUp = true;
+        runMinutes(3);
+        lost.isUp = true;
+        runMinutes(3);
+        assertThat(outages).filteredOn(it -> it.endsWith("n3")).containsExactly("n1 node-silent n3", "n1 node-back n3");
     }
 
     @Test
