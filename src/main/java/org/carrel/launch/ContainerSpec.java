@@ -231,7 +231,9 @@ public record ContainerSpec(
                 mounts,
                 new Allocation(
                         new ResourceLimits(
-                                cpuShare(host), cpuMillis(host), host.path("Memory").asLong()),
+                                cpuShare(host),
+                                cpuMillis(host),
+                                host.path("Memory").asLong()),
                         texts(host.path("DeviceRequests").path(0).path("DeviceIDs")),
                         host.path("CgroupParent").asText(),
                         memoryRules(host)),

@@ -58,7 +58,8 @@ public final class SessionServices {
                 node.apps.launchers,
                 node.apps.kinds.kinds(),
                 time,
-                new LaunchExtensions(node.users.tokenProviders.addTo(extras), authors, node.extensions.all(LaunchStep.class)),
+                new LaunchExtensions(
+                        node.users.tokenProviders.addTo(extras), authors, node.extensions.all(LaunchStep.class)),
                 node.users.statuses,
                 node.apps.background));
         node.apps.sources.enableCleanup(agent::appDirectoriesInUse);

@@ -77,6 +77,7 @@ class FullNodeTest {
         all.add(scripts.build("huge", 700 * GIBIBYTES));
         List<String> logs = new ArrayList<>();
         for (var work : all) logs.add(work.awaitLog("Waiting for memory|memory taken|exceeded"));
+        Await.until("the run is charged", () -> committedBytes() - before >= SCRIPT_MEGABYTES * 800_000L);
         long charged = committedBytes() - before;
         scripts.openGate();
         List<String> errors = new ArrayList<>();

@@ -319,6 +319,10 @@ public final class NodeState {
         return guests.backgroundBytes();
     }
 
+    public long guestBytes() {
+        return guests.usage().memoryBytes() - backgroundBytes();
+    }
+
     public NodeLoad loadWithoutBackground() {
         return load().minus(0, new Resources(0, backgroundBytes()));
     }

@@ -262,7 +262,8 @@ public final class StarterWire {
                     write(out, spec.account().value());
                     writeEnum(out, spec.access()).writeLong(spec.version().toEpochMilli());
                     out.writeBoolean(spec.folder().isPresent());
-                    if (spec.folder().isPresent()) writeFolder(out, spec.folder().get());
+                    if (spec.folder().isPresent())
+                        writeFolder(out, spec.folder().get());
                 }
                 case Request.ReceiveBeside(var user, var folder, var isHandOver, var bytesPerSecond) -> {
                     write(writeEnum(out, RequestType.RECEIVE_BESIDE), user.value());

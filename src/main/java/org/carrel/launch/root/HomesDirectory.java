@@ -504,8 +504,7 @@ public final class HomesDirectory implements StoredCopies {
         if (!before.equals(after)) Chown.changeOwner(directory, before, after);
         // The uid of the files is retired if the name has passed to another account.
         for (int uid : UidLabels.uidsOf(labels, held.user()))
-            if (uid != before.uid() && uid != after.uid())
-                Chown.changeOwner(directory, new FileOwner(uid, uid), after);
+            if (uid != before.uid() && uid != after.uid()) Chown.changeOwner(directory, new FileOwner(uid, uid), after);
         after.chown(directory);
         return new Unsealed() {
             @Override

@@ -236,7 +236,8 @@ public final class LocalUserFiles implements UserFiles {
         try {
             owner(spec.user()); // Cache the uid now, in case the disk becomes unavailable later.
         } catch (IOException e) {
-            throw new LaunchException("could not determine a uid for " + spec.user() + ": " + WriteFault.describe(e), e);
+            throw new LaunchException(
+                    "could not determine a uid for " + spec.user() + ": " + WriteFault.describe(e), e);
         }
         // A session may start without its home, but must not enter a group folder with another account's uid.
         if (!spec.folders().isEmpty())

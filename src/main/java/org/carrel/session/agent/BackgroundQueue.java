@@ -3,6 +3,7 @@ package org.carrel.session.agent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.machine.MemoryUse;
@@ -31,7 +32,12 @@ public final class BackgroundQueue {
 
     /// Returns a turn that joins the queue when it is first awaited.
     public Turn newTurn() {
-        return new Turn();
+        return new Turn(false);
+    }
+
+    /// Returns a turn that lets builds and downloads go first, because people wait for those.
+    public Turn newTurnForRun() {
+        return new Turn(true);
     }
 
     /// Returns the line for the log of a workload that waits.
@@ -52,21 +58,25 @@ public final class BackgroundQueue {
     }
 
     private synchronized BackgroundPlan plan(Memory memory) {
-        return new BackgroundPlan(
-                memory, running.stream().map(it -> it.usedBytes).toList());
+        return new BackgroundPlan(memory, running.stream().map(Turn::use).toList());
     }
 
     private synchronized boolean admit(Turn turn, Memory memory) {
         if (running.contains(turn)) return true;
-        if (!waiting.contains(turn)) waiting.add(turn);
+        if (!waiting.contains(turn)) {
+            waiting.add(turn);
+            waiting.sort(Comparator.comparing(it -> it.isRun));
+        }
         if (waiting.indexOf(turn) > 0 || !plan(memory).admitsAnother()) return false;
         running.add(waiting.removeFirst());
+        turn.admittedNanos = System.nanoTime();
         return true;
     }
 
     /// @return whether the workload must stop
     private synchronized boolean record(Turn turn, long bytes, Memory memory) {
         turn.usedBytes = bytes;
+        turn.peakBytes = Math.max(turn.peakBytes, bytes);
         BackgroundPlan plan = plan(memory);
         meter.ifPresent(it -> it.chargeBackground(plan.chargeBytes()));
         return running.contains(turn) && plan.mustStop(running.indexOf(turn));
@@ -74,11 +84,20 @@ public final class BackgroundQueue {
 
     /// The right to run one process at a time. Only one thread at a time may use an instance.
     public final class Turn implements AutoCloseable {
+        private final boolean isRun;
+        private long admittedNanos = System.nanoTime();
         private long usedBytes;
+        private long peakBytes;
         private long nextMeasurementNanos = System.nanoTime();
         private boolean isLimitLowered;
 
-        private Turn() {}
+        private Turn(boolean isRun) {
+            this.isRun = isRun;
+        }
+
+        private BackgroundPlan.Use use() {
+            return new BackgroundPlan.Use(usedBytes, peakBytes, Duration.ofNanos(System.nanoTime() - admittedNanos));
+        }
 
         /// @return whether the work may start. Otherwise, the turn keeps its place in the queue
         public boolean await(Duration timeout) throws InterruptedException {

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
 import org.carrel.base.Digests;
 import org.carrel.base.Threads;
 import org.carrel.base.child.ChildProgram;
@@ -141,11 +142,20 @@ final class ServiceInstallation {
     private void checkMemory(ProcessHandle process) {
         if (System.nanoTime() - nextMeasurementNanos < 0) return;
         nextMeasurementNanos = System.nanoTime() + BackgroundQueue.PROCESS_INTERVAL.toNanos();
-        long bytes = residentBytes(process)
-                + process.descendants()
-                        .mapToLong(ServiceInstallation::residentBytes)
-                        .sum();
+        List<ProcessHandle> all =
+                Stream.concat(Stream.of(process), process.descendants()).toList();
+        all.forEach(ServiceInstallation::raiseOomScore);
+        long bytes = all.stream().mapToLong(ServiceInstallation::residentBytes).sum();
         if (turn.mustStop(bytes)) throw new CancellationException();
+    }
+
+    /// The command inherits Carrel's low score, so the kernel would kill a session first.
+    private static void raiseOomScore(ProcessHandle process) {
+        try {
+            Files.writeString(Path.of("/proc/" + process.pid() + "/oom_score_adj"), "1000");
+        } catch (IOException _) {
+            // The process has exited, or runs as another user.
+        }
     }
 
     /// The command has no cgroup of its own. Source: proc_pid_status(5).

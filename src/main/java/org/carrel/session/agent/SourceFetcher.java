@@ -126,10 +126,13 @@ final class SourceFetcher {
     Optional<String> fetch(App app, Source source, Path target, List<Path> unneeded, Consumer<Message> progress)
             throws InterruptedException {
         try (Turn turn = queue.newTurn()) {
-            if (!turn.await(Duration.ZERO))
+            // Reporting the progress also lets the caller cancel the download.
+            for (int seconds = 0; !turn.await(Duration.ofSeconds(1)); seconds++) {
+                if (seconds >= TIMEOUT.toSeconds())
+                    return Optional.of("the download timed out while waiting for free memory");
                 progress.accept(
                         Message.of("download.waiting", "the download of the app's files is waiting for free memory"));
-            if (!turn.await(TIMEOUT)) return Optional.of("the download timed out while waiting for free memory");
+            }
             return fetch(app, source, target, unneeded, progress, turn);
         }
     }

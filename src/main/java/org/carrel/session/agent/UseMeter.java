@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
@@ -116,17 +117,22 @@ final class UseMeter implements AlertSource {
             usableBytes =
                     MemoryRules.capBytes(Math.max(capacity, machine.defaultCapacityBytes(true)), machine.memoryBytes());
         }
+        NodeState state = eventLoop.state();
+        long sessionBytes = control.map(it -> it.cappedUse().residentBytes()).orElseGet(() -> sampledBytes(_ -> true));
+
         return new BackgroundPlan.Memory(
                 usableBytes,
                 capacity,
-                eventLoop.state().loadWithoutBackground().committed().memoryBytes(),
-                control.map(it -> it.cappedUse().residentBytes()).orElseGet(this::sampledBytes),
+                state.loadWithoutBackground().committed().memoryBytes(),
+                Math.max(0, sessionBytes - sampledBytes(Session::isUnclaimed)) + state.guestBytes(),
                 control.map(it -> SleepRules.roomBytes(it.swap())).orElse(0L));
     }
 
     /// A seat has no memory of its own, and an engine's sessions run on other machines.
-    private long sampledBytes() {
-        return views.current().samples().entrySet().stream()
+    private long sampledBytes(Predicate<Session> isCounted) {
+        View view = views.current();
+        return view.samples().entrySet().stream()
+                .filter(it -> view.session(it.getKey()).filter(isCounted).isPresent())
                 .filter(it -> agentContext
                         .handleOf(it.getKey())
                         .flatMap(handle -> agentContext.capability(handle, MemoryControl.class))

@@ -2,6 +2,7 @@ package org.carrel.domain.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.carrel.domain.node.BackgroundPlan.Memory;
@@ -26,6 +27,21 @@ class BackgroundPlanTest {
     }
 
     @Test
+    void a_long_and_small_run_does_not_block_a_small_server() {
+        Memory small = new Memory(1500 * MIB, 1500 * MIB, 0, 0, 0);
+        assertThat(plan(small, 80).admitsAnother()).isFalse();
+        var settled = new BackgroundPlan.Use(80 * MIB, 100 * MIB, BackgroundPlan.SETTLING_TIME);
+        assertThat(new BackgroundPlan(small, List.of(settled)).admitsAnother()).isTrue();
+    }
+
+    @Test
+    void swap_adds_no_more_than_the_sessions_hold() {
+        assertThat(plan(new Memory(1500 * MIB, 1500 * MIB, 0, 100 * MIB, 4096 * MIB))
+                        .limitBytes(4096 * MIB))
+                .isEqualTo(1500 * MIB);
+    }
+
+    @Test
     void only_measured_use_is_charged() {
         assertThat(plan(EMPTY).chargeBytes()).isZero();
         assertThat(plan(EMPTY, 0, 160).chargeBytes()).isEqualTo(160 * MIB);
@@ -40,7 +56,7 @@ class BackgroundPlanTest {
     @Test
     void the_limit_ends_at_the_free_memory_and_swap() {
         assertThat(plan(EMPTY).limitBytes(4096 * MIB)).isEqualTo(4096 * MIB);
-        assertThat(plan(FULL, 200).limitBytes(4096 * MIB)).isEqualTo(1000 * MIB);
+        assertThat(plan(FULL, 200).limitBytes(4096 * MIB)).isEqualTo(1200 * MIB);
         assertThat(plan(new Memory(USABLE, USABLE, USABLE, USABLE, 900 * MIB)).limitBytes(4096 * MIB))
                 .isEqualTo(900 * MIB);
     }
@@ -62,6 +78,9 @@ class BackgroundPlanTest {
 
     private static BackgroundPlan plan(Memory memory, long... mebibytes) {
         return new BackgroundPlan(
-                memory, LongStream.of(mebibytes).mapToObj(it -> it * MIB).toList());
+                memory,
+                LongStream.of(mebibytes)
+                        .mapToObj(it -> new BackgroundPlan.Use(it * MIB, it * MIB, Duration.ZERO))
+                        .toList());
     }
 }

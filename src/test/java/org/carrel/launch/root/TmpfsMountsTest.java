@@ -112,7 +112,8 @@ class TmpfsMountsTest {
         List<String> mounts = new TmpfsMounts(spec, directory, account, hasPrivateTmp)
                 .inside(List.of("nsenter", "--mount", "--target=" + machine.pid(), "unshare", "--mount"));
         Cgroups.Enrollment enrollment = cgroups.create(id, limits, temporary);
-        SessionLeader leader = new Spawn(spec, directory, account, true, mounts, Optional.empty(), enrollment, List.of())
+        SessionLeader leader = new Spawn(
+                        spec, directory, account, true, mounts, Optional.empty(), enrollment, List.of())
                 .run(Proc.bootId());
         Await.until("the session ends", () -> !Proc.isAlive(leader, Proc.bootId()));
         return Files.readString(directory.log()).strip();

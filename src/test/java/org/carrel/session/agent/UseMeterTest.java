@@ -113,6 +113,21 @@ class UseMeterTest {
     }
 
     @Test
+    void a_build_goes_before_a_run_that_has_waited_longer() throws Exception {
+        try (var run = agent.background().newTurnForRun();
+                var build = agent.background().newTurn()) {
+            try (var large = agent.background().newTurn()) {
+                large.resume();
+                large.mustStop(MORE_THAN_ANY_MACHINE);
+                assertThat(run.await(Duration.ZERO)).isFalse();
+                assertThat(build.await(Duration.ZERO)).isFalse();
+            }
+            assertThat(run.await(Duration.ZERO)).isFalse();
+            assertThat(build.await(Duration.ZERO)).isTrue();
+        }
+    }
+
+    @Test
     void a_start_on_a_full_node_puts_the_longest_idle_session_to_sleep() throws Exception {
         SessionId oldest = start("ada");
         fixture.clockOffset.set(Duration.ofSeconds(10));

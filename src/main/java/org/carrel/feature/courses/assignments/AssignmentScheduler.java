@@ -58,7 +58,8 @@ final class AssignmentScheduler implements AutoCloseable {
         this.gateways = gateways;
         this.threads = threads;
         queues = tasks.stream()
-                .map(task -> new TaskQueue(task, ConcurrentHashMap.newKeySet(), new Semaphore(task.maxConcurrent(), true)))
+                .map(task ->
+                        new TaskQueue(task, ConcurrentHashMap.newKeySet(), new Semaphore(task.maxConcurrent(), true)))
                 .toList();
     }
 

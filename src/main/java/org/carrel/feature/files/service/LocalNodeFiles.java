@@ -135,7 +135,8 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
     /// @return a task that must be run, because its end releases the home
     private RunningOperation.Task holdingHome(FileWorkers.Spec spec, boolean isArchive)
             throws IOException, InterruptedException {
-        boolean usesHome = isArchive || (spec.folder().isEmpty() && spec.access().usesHome());
+        boolean usesHome =
+                isArchive || (spec.folder().isEmpty() && spec.access().usesHome());
         if (!usesHome) return (from, to) -> runWorker(spec, from, to);
         Closeable hold = parts.guard().use(spec.user(), spec.access().changesHome());
         return (from, to) -> {

@@ -55,7 +55,8 @@ final class PoolsSection extends SettingsSection<List<PoolSettings>> {
                 : "launched on demand";
         return "pool " + pool.name() + ": up to "
                 + SettingsCheck.pluralize(pool.rules().max(), "machine") + " on EC2 ("
-                + pool.rental().instance().type() + ", " + pool.rental().instance().image() + "), " + readiness;
+                + pool.rental().instance().type() + ", "
+                + pool.rental().instance().image() + "), " + readiness;
     }
 
     @Override

@@ -133,7 +133,8 @@ record BuildStepRunner(
                 step.program(),
                 directory.scripts().resolve(step.script()).toString()));
         arguments.addAll(step.arguments());
-        ResourceLimits limits = new ResourceLimits(CPU_SHARE, 0, context.turn().chooseLimit(rules.builds().memoryBytes()));
+        ResourceLimits limits = new ResourceLimits(
+                CPU_SHARE, 0, context.turn().chooseLimit(rules.builds().memoryBytes()));
         LaunchSpec spec =
                 new LaunchSpec(id, new Visitor(id.value()), arguments, environment, "", endpoint, startupFiles, limits);
         return PrivateEnvironment.wrap(

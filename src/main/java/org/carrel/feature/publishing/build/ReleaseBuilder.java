@@ -102,7 +102,11 @@ record ReleaseBuilder(
                         .provide(extraPackages);
             }
             case PYTHON ->
-                new PythonPackages(PythonLibrary.of(tool), stepRunner, builtFor, rules.builds().pypi())
+                new PythonPackages(
+                                PythonLibrary.of(tool),
+                                stepRunner,
+                                builtFor,
+                                rules.builds().pypi())
                         .provide(bundle, manifest.requirements(), extraPackages);
             case QUARTO -> List.of();
         };

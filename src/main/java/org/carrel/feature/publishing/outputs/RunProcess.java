@@ -48,6 +48,7 @@ final class RunProcess {
     private volatile RunExecutor.Phase phase;
     private volatile Pending pending;
     private volatile boolean isCanceled;
+    private boolean hasWaitedForMemory;
 
     RunProcess(LocalRuns.Parts parts, String executionId, Instant acceptedAt, Pending pending) {
         this.parts = parts;
@@ -55,7 +56,7 @@ final class RunProcess {
         this.executionId = executionId;
         this.acceptedAt = acceptedAt;
         this.pending = pending;
-        this.turn = parts.background().newTurn();
+        this.turn = parts.background().newTurnForRun();
         this.context = contextOf(pending, parts.files(), turn);
         this.phase = pending.launch().isPresent() ? RunExecutor.Phase.RUNNING : RunExecutor.Phase.QUEUED;
         if (pending.launch().isPresent()) {
@@ -109,7 +110,8 @@ final class RunProcess {
                     503,
                     isLaunched()
                             ? "the run exceeded its time limit of " + pending.timeoutSeconds() + " s"
-                            : "the run timed out while waiting for other runs or for its files");
+                            : "the run timed out while waiting for other runs, for free memory or for its files;"
+                                    + " run it again when the server is less busy");
     }
 
     /// Downloads and unpacks the inputs, so that starting the process is quick.
@@ -124,7 +126,8 @@ final class RunProcess {
     }
 
     void awaitMemory() throws PublishRefusal, InterruptedException {
-        if (!turn.await(Duration.ZERO)) note(BackgroundQueue.waitingLine());
+        hasWaitedForMemory = !turn.await(Duration.ZERO);
+        if (hasWaitedForMemory) note(BackgroundQueue.waitingLine());
         while (!turn.await(CHECK_INTERVAL)) requireWanted();
         requireWanted();
     }
@@ -187,6 +190,7 @@ final class RunProcess {
         if (app.get().deleted()) throw PublishRefusal.conflict(RunResult.CANCELED);
         pending = pending.with(pending.variables().merged(app.get().variables()));
         context = contextOf(pending, parts.files(), turn);
+        if (hasWaitedForMemory) note("The run starts late because it had to wait for free memory.");
     }
 
     private void launch() throws PublishRefusal, IOException, InterruptedException {

@@ -225,7 +225,8 @@ public final class BuildRunner implements AutoCloseable {
             throws PublishRefusal, IOException, InterruptedException {
         Semaphore permits = runsCode ? codePermits : filePermits;
         if (permits.availablePermits() == 0) context.log().info("Waiting for other builds on this server to finish.");
-        if (!permits.tryAcquire(parts.rules().builds().timeout().toMillis(), TimeUnit.MILLISECONDS)) throw queueTimeout();
+        if (!permits.tryAcquire(parts.rules().builds().timeout().toMillis(), TimeUnit.MILLISECONDS))
+            throw queueTimeout();
         try (BackgroundQueue.Turn turn = context.turn()) {
             parts.archives().fetch(context.bundle());
             if (runsCode && !turn.await(Duration.ZERO)) {

@@ -139,7 +139,8 @@ public final class PublishingReader {
                 publishers,
                 Optional.of(section.get(VISITORS)).filter(max -> max > 0).map(Visitors::new),
                 new PublishingRules.Sessions(
-                        new Resources(PublishingRules.DEFAULT.sessions().demand().cpuMillis(), memory),
+                        new Resources(
+                                PublishingRules.DEFAULT.sessions().demand().cpuMillis(), memory),
                         section.has(MEMORY),
                         limit,
                         maxMemory(section, limit.orElse(memory)),

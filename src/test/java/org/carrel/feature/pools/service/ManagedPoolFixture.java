@@ -93,7 +93,8 @@ final class ManagedPoolFixture implements AutoCloseable {
         MachineTemplate rental = new MachineTemplate(
                 POOL,
                 "rstudio",
-                new MachineTemplate.Provider("eu-west-1", Optional.of(ec2.endpoint().toString())),
+                new MachineTemplate.Provider(
+                        "eu-west-1", Optional.of(ec2.endpoint().toString())),
                 new MachineTemplate.Instance(image, "t3.large", false),
                 new MachineTemplate.Access("lab-key", List.of("sg-1"), "", ""),
                 userData,

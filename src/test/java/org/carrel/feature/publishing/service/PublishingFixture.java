@@ -162,10 +162,7 @@ final class PublishingFixture implements AutoCloseable {
     private static PublishingRules rulesWithSize(long bytes) {
         PublishingRules it = PublishingRules.DEFAULT;
         return new PublishingRules(
-                it.publishers(),
-                it.visitors(),
-                it.sessions(), bytes, it.builds(), it.apis(),
-                it.contentKeys());
+                it.publishers(), it.visitors(), it.sessions(), bytes, it.builds(), it.apis(), it.contentKeys());
     }
 
     static InputStream bundle(String code) throws IOException {

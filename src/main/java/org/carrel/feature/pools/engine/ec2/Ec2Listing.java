@@ -66,7 +66,8 @@ final class Ec2Listing {
 
     /// Returns a fingerprint of the image, the instance type and the user data.
     private static String fingerprint(MachineTemplate template) {
-        String all = String.join("\n", template.instance().image(), template.instance().type(), template.userData());
+        String all = String.join(
+                "\n", template.instance().image(), template.instance().type(), template.userData());
         return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
@@ -88,7 +89,8 @@ final class Ec2Listing {
         Optional<Instant> readySince = time(tags.get(READY_TAG));
         readySince.ifPresent(at -> ready.put(token, text(at)));
         Optional<Instant> used = time(tags.get(USED_TAG));
-        Optional<InetSocketAddress> web = socketAddress(instance, template.ports().web());
+        Optional<InetSocketAddress> web =
+                socketAddress(instance, template.ports().web());
         tags.keySet().removeIf(key -> key.startsWith(TAG_PREFIX));
         MachineDetails rented = new MachineDetails(
                 instance.instanceId(),
@@ -125,7 +127,8 @@ final class Ec2Listing {
         return Optional.ofNullable(instance.privateIpAddress())
                 .filter(address -> !address.isEmpty())
                 .map(InetAddress::ofLiteral)
-                .filter(address -> Ec2Engine.isPlausible(address, template.provider().endpoint()))
+                .filter(address ->
+                        Ec2Engine.isPlausible(address, template.provider().endpoint()))
                 .map(address -> new InetSocketAddress(address, port));
     }
 
