@@ -13,8 +13,8 @@ public record NodeCheck(String certificate, List<String> hosts, List<AppCheck> a
     public static final String PATH = ApiProtocol.ROOT + "/node-check";
 
     /// @param problems what the node lacks for the app, and how to install it
-    /// @param ignored the fields of other programs' files that have no effect; older versions do not send this list.
-    ///     COMPAT(0.10.0)
+    /// @param ignored the fields of other programs' files that have no effect; older versions do not send this
+    ///     list. COMPAT(0.10.0)
     public record AppCheck(
             String app, List<String> problems, @Nullable List<String> ignored) {
         /// Returns one printable line for each problem.

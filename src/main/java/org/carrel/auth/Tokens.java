@@ -243,9 +243,9 @@ public final class Tokens {
 
     /// Returns the key under which a token is stored. The key is normally the token's digest.
     ///
-    /// COMPAT(c597d6f5): Older nodes ignore scopes that they do not know, and would let a token without any scope open
-    /// the user's sessions. A token that has only the newer scopes `publish` and `content` therefore gets a derived
-    /// key, under which those nodes replicate the token but cannot find it.
+    /// COMPAT(c597d6f5): Older nodes ignore scopes that they do not know, and would let a token without any scope
+    /// open the user's sessions. A token that has only the newer scopes `publish` and `content` therefore gets a
+    /// derived key, under which those nodes replicate the token but cannot find it.
     private static String keyOf(String digest, Set<Scope> scopes) {
         if (!Set.of(Scope.PUBLISH, Scope.CONTENT).containsAll(scopes)) return digest;
         return scopes.contains(Scope.PUBLISH) ? forPublishing(digest) : forContent(digest);

@@ -54,14 +54,15 @@ public interface Accounts {
         return false;
     }
 
-    /// Returns the account that had the name at the given time. COMPAT(c597d6f5): Use this method for data from earlier
-    /// Carrel versions, which stored only names.
+    /// Returns the account that had the name at the given time. COMPAT(c597d6f5): Use this method for data from
+    /// earlier Carrel versions, which stored only names.
     default AccountId idAt(UserId name, Instant time) {
         return idOf(name);
     }
 
     /// Returns the current name of the account's user. Use this method for everything that was granted to the
-    /// account. COMPAT(0.17.0): Only a hand-over by Carrel 0.17.0 or earlier leads to another person (docs/adr/0136).
+    /// account. COMPAT(0.17.0): Only a hand-over by Carrel 0.17.0 or earlier leads to another person
+    /// (docs/adr/0136).
     ///
     /// An account's name can change if a network partition has produced two accounts with the same name.
     /// @return empty if the account was removed, or has not been replicated to this node yet
@@ -100,8 +101,8 @@ public interface Accounts {
     }
 
     /// COMPAT(c597d6f5): Records user names that occur in data from an earlier Carrel version. A name without an
-    /// account belonged to someone who has since left the users file. A new user with that name must not inherit the
-    /// data.
+    /// account belonged to someone who has since left the users file. A new user with that name must not inherit
+    /// the data.
     default void noteUsed(Collection<UserId> names) {}
 
     /// Returns a counter that increases whenever a result may have changed.

@@ -55,8 +55,8 @@ public record NodeRevocations(Map<String, Entry> entries) {
 
     /// Returns whether a revocation has been lifted. Normally, a re-admission must name the revocation's ID.
     ///
-    /// COMPAT(c597d6f5): Entries from earlier Carrel versions name no IDs, so among them the latest entry wins. Such an
-    /// entry never lifts a revocation that this version made.
+    /// COMPAT(c597d6f5): Entries from earlier Carrel versions name no IDs, so among them the latest entry wins.
+    /// Such an entry never lifts a revocation that this version made.
     private boolean isLifted(String id, Entry revocation) {
         if (entries.values().stream().anyMatch(other -> other.lifts().contains(id))) return true;
         if (revocation.signature().isPresent()) return false;

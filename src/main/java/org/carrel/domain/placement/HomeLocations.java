@@ -19,8 +19,8 @@ public record HomeLocations(Map<Owner, Entry> entries) {
     /// The location of one home directory.
     /// @param version starts at 1 and increases each time the home directory moves. It is not reset when another
     ///     account takes over the user name
-    /// @param account the account that owns the home directory. COMPAT(c597d6f5): Empty if the owner is not a person,
-    ///     or if an earlier Carrel release reported the entry
+    /// @param account the account that owns the home directory. COMPAT(c597d6f5): Empty if the owner is not a
+    ///     person, or if an earlier Carrel release reported the entry
     public record Entry(NodeName node, long version, Optional<AccountId> account) {
         private static final Comparator<Entry> WINNER_LAST = Comparator.comparingLong(Entry::version)
                 .thenComparing(entry -> entry.node().value(), Comparator.reverseOrder())

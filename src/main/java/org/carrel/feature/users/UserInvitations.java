@@ -101,8 +101,8 @@ public final class UserInvitations {
         return sign(USER_TYPE + " " + user.user() + " " + accountStamp(user), lifetime, clock.millis());
     }
 
-    /// Creates the invitation that a student gets by email at a lecturer's request. COMPAT(0.10.0): The stamp is part
-    /// of the type, because 0.10.0 requires five fields and treats an unknown type as a personal invitation.
+    /// Creates the invitation that a student gets by email at a lecturer's request. COMPAT(0.10.0): The stamp is
+    /// part of the type, because 0.10.0 requires five fields and treats an unknown type as a personal invitation.
     /// @param stamp changes when the address may no longer get reset links
     Invitation createForReset(RegisteredUser user, String stamp) {
         return sign(
@@ -112,7 +112,8 @@ public final class UserInvitations {
     }
 
     /// Creates an invitation that a lecturer may see. It is valid only while the account is unused and has the same
-    /// groups. COMPAT(c597d6f5): Earlier Carrel versions reject the invitation, because they compute a different stamp.
+    /// groups. COMPAT(c597d6f5): Earlier Carrel versions reject the invitation, because they compute a different
+    /// stamp.
     Invitation createForStudent(RegisteredUser user) {
         return sign(
                 STUDENT_TYPE + " " + user.user() + " " + LocalUnusedAccounts.stamp(user),

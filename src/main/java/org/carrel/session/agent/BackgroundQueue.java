@@ -24,9 +24,16 @@ public final class BackgroundQueue {
     private final List<Turn> waiting = new ArrayList<>();
     private final List<Turn> running = new ArrayList<>();
     /// Empty until the agent has opened. Downloads can start earlier, and are counted from then on.
-    private volatile Optional<UseMeter> meter = Optional.empty();
+    private volatile Optional<Meter> meter = Optional.empty();
 
-    void countIn(UseMeter opened) {
+    /// Connects the queue to the node's accounting.
+public interface Meter {
+Memory memoryForBackground();
+
+void chargeBackground(long bytes);
+}
+
+void countIn(Meter opened) {
         meter = Optional.of(opened);
     }
 
@@ -54,7 +61,7 @@ public final class BackgroundQueue {
 
     /// Reads files, so the caller must not hold the lock.
     private Memory readMemory() {
-        return meter.map(UseMeter::memoryForBackground).orElse(Memory.UNLIMITED);
+        return meter.map(Meter::memoryForBackground).orElse(Memory.UNLIMITED);
     }
 
     private synchronized BackgroundPlan plan(Memory memory) {

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /// Measures what the sessions use, reports their charges to the event loop, and puts idle sessions to sleep when the
 /// node needs room (docs/adr/0099). This class runs on the thread of `SessionMonitor`, except for its alerts
 /// and the methods for `BackgroundQueue`.
-final class UseMeter implements AlertSource {
+final class UseMeter implements AlertSource, BackgroundQueue.Meter {
     private static final Logger log = LoggerFactory.getLogger(UseMeter.class);
     private static final AlertType PRESSURE = AlertType.warning(
             "memory.pressure",
@@ -110,7 +110,7 @@ final class UseMeter implements AlertSource {
             measure(control.get());
     }
 
-    BackgroundPlan.Memory memoryForBackground() {
+    @Override public BackgroundPlan.Memory memoryForBackground() {
         long capacity = agentContext.settings().capacity().total().memoryBytes();
         if (usableBytes == 0) {
             MachineSize machine = MachineSize.detect();
@@ -141,7 +141,7 @@ final class UseMeter implements AlertSource {
                 .sum();
     }
 
-    void chargeBackground(long bytes) {
+    @Override public void chargeBackground(long bytes) {
         eventLoop.chargeBackground(bytes);
     }
 

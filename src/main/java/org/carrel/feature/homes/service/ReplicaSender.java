@@ -26,8 +26,8 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
 
     /// Returns the home's fingerprint. In case of doubt, the result matches no replica, so the home is copied.
     ///
-    /// The receiver asks for changed files only if it gets a fingerprint. COMPAT(0.17.0): The result is therefore empty
-    /// only if the request failed, as it does with an older starter, which could not list those files either.
+    /// The receiver asks for changed files only if it gets a fingerprint. COMPAT(0.17.0): The result is therefore
+    /// empty only if the request failed, as it does with an older starter, which could not list those files either.
     static String fingerprint(ReplicaFiles files, Owner user) throws InterruptedException {
         try {
             String found = files.fingerprint(user, MIN_CHANGE_AGE);

@@ -40,8 +40,8 @@ public interface ReplicaService {
     /// A node's report on its replicas and home directories.
     /// @param replicas the replicas on this node's disk
     /// @param restored the replicas that became home directories on this node. The former home nodes may have more
-    ///     files. COMPAT(c597d6f5): A former home node with an earlier Carrel version returns those files only if this
-    ///     list names it
+    ///     files. COMPAT(c597d6f5): A former home node with an earlier Carrel version returns those files only if
+    ///     this list names it
     /// @param returned the folders of files that former home nodes recently sent back to this node
     /// @param full the reason why this node accepts no transfers, if any
     /// @param problems the alerts about this node's home directories
@@ -53,8 +53,9 @@ public interface ReplicaService {
             List<Alert> problems) {
         static final Inventory EMPTY = new Inventory(List.of(), List.of(), List.of(), Optional.empty(), List.of());
 
-        /// The value of `full` during an evacuation. Nodes compare this text, so it must not change. COMPAT(0.17.0): A
-        /// node with Carrel 0.17.0 treats it like a full disk, and chooses another node at the next update.
+        /// The value of `full` during an evacuation. Nodes compare this text, so it must not change.
+        /// COMPAT(0.17.0): A node with Carrel 0.17.0 treats it like a full disk, and chooses another node at
+        /// the next update.
         static final String EVACUATING = "the node is being evacuated";
 
         public Inventory {

@@ -34,7 +34,8 @@ public record MachineTemplate(
 
     /// @param image the image ID, such as `ami-0abc`
     /// @param type the instance type, such as `t3.large`
-    /// @param isSpot whether to launch spot instances, which are cheaper but can be reclaimed with two minutes' notice
+    /// @param isSpot whether to launch spot instances, which are cheaper but can be reclaimed with two minutes'
+    ///     notice
     public record Instance(String image, String type, boolean isSpot) {
         public Instance {
             require(!image.isEmpty() && !type.isEmpty(), "a machine requires an image and an instance type");

@@ -36,7 +36,7 @@ public record PublishingRules(
             Optional<Long> maxMemory,
             Duration startTimeout) {}
 
-    /// @param timeout the time limit for a deployment, including its time in the queue
+    /// @param timeout the time limit for a deployment, and separately for its wait
     /// @param memoryBytes the memory limit for each build step
     /// @param cran an R repository to use instead of the repositories that bundles name
     /// @param pypi a Python package index to use instead of the indexes that bundles name

@@ -18,7 +18,8 @@ public record Release(Digest files, Digest packages, Map<String, String> runtime
     /// The runtime setting that marks static content as a pin.
     public static final String PIN = "pin";
     /// The runtime setting that marks a release whose processes get the variables for calling Carrel.
-    /// COMPAT(0.10.0): Earlier releases lack it, so that an upgrade changes neither their rights nor their time zone.
+    /// COMPAT(0.10.0): Earlier releases lack it, so that an upgrade changes neither their rights nor their time
+    /// zone.
     public static final String CALLS_CARREL = "calls-carrel";
 
     public Release {

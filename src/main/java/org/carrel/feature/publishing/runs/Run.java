@@ -31,13 +31,13 @@ public record Run(
         Optional<Message> stopMessage,
         Optional<RunParameters> parameters) {
     /// COMPAT(0.10.0): Version 0.10.0 drops the parameters from the record, but keeps a reason to stop. A run with
-    /// parameters therefore has this reason, which applies only where the parameters are missing (ADR 116). The capital
-    /// letter makes every other reason win a merge.
+    /// parameters therefore has this reason, which applies only where the parameters are missing (ADR 116). The
+    /// capital letter makes every other reason win a merge.
     private static final String PARAMETERS_LOST =
             "Carrel 0.10.0 cannot pass on the parameters of this run; upgrade all gateways";
 
-    /// Of two records of one run, the greater one is kept. A success wins, because its output may be in use. The last
-    /// comparison only makes all nodes choose the same record.
+    /// Of two records of one run, the greater one is kept. A success wins, because its output may be in use. The
+    /// last comparison only makes all nodes choose the same record.
     private static final Comparator<Run> PRECEDENCE = Comparator.comparing(Run::succeeded)
             // A deleted output must not come back.
             .thenComparing(run -> run.output().isEmpty())
