@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# The functions of a session's batch job. JobScript appends the calls, so an incomplete script starts no app.
+# The functions of a session's batch job. SlurmJobScript appends the calls, so an incomplete script starts no app.
 # Other users can read the arguments of a process, so only shell builtins handle the contents of files.
 
 # fail STATUS DETAIL
-# There is no connection to Carrel yet, so the exit status names the step (see JobSetupFailure), and the job's comment
+# There is no connection to Carrel yet, so the exit status names the step (SlurmJobSetupFailure), and the job's comment
 # has the detail. A log file would have to be in the home directory, which may be full.
 fail() {
     local detail=${2//[[:cntrl:]]/ }

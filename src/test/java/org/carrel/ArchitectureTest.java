@@ -57,6 +57,7 @@ class ArchitectureTest {
         launch: SHARED
         launch/protocol: domain base launch
         launch/root: domain base launch launch/inside launch/protocol
+        launch/admin: domain base launch launch/protocol launch/root
         launch/process: SHARED launch launch/inside launch/protocol launch/root
         launch/docker: SHARED launch
         launch/inside:

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.constantpool.StringEntry;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +26,6 @@ class RootCodeTest {
         base/file: AtomicFile Durable FileModes FileTimeoutException FileTimeouts MountPoints WriteFault
         base/http/client: ChannelTimeoutInputStream ChunkedBody ChunkedOutput HttpExchange ServerAddress
         base/http/client: StreamingRequestBody
-        base/json: Items Json RequiredFields RequiredFieldsIntrospector
         base/logging: JsonLogEncoder LogbackSetup Logging PlainLogEncoder StartupHeartbeatLogFilter
         domain: Excerpts Require
         domain/app: Container
@@ -91,7 +89,7 @@ class RootCodeTest {
     @Test
     void only_the_listed_classes_of_the_starter_name_an_interpreter() {
         assertThat(starter.interpreterCallers).containsExactlyInAnyOrder("""
-            AsideDirectories FileWorkerProcess FolderFiles LaunchTrial LocalCgroupWriter PamSession PasswdOverlay PerlScript
+            AsideDirectories FileWorkerProcess FolderFiles LocalCgroupWriter PamSession PasswdOverlay PerlScript
             RSessions ReplicaDirectory RsyncReplicas Spawn StaleDirectoryCleaner StarterCommand StorageTrial
             SystemAccounts TerminalCommands TmpfsMounts UidCleanup UserFileDeleter
             HomeFingerprint HomeInspection
@@ -119,9 +117,12 @@ class RootCodeTest {
         final Set<String> interpreterCallers = new TreeSet<>();
         private final Set<String> visited = new TreeSet<>();
 
+        /// Adds the package and its subpackages.
         void addPackage(String name) throws IOException {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(COMPILED.resolve(name), "*.class")) {
-                for (Path file : files) add(COMPILED.relativize(file).toString().replace(".class", ""));
+            try (Stream<Path> files = Files.walk(COMPILED.resolve(name))) {
+                for (Path file : files.toList())
+                    if (file.toString().endsWith(".class"))
+                        add(COMPILED.relativize(file).toString().replace(".class", ""));
             }
         }
 

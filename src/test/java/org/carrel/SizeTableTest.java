@@ -19,7 +19,7 @@ class SizeTableTest {
 
     @Test
     void the_table_has_the_limits_of_the_code() throws Exception {
-        int uids = constant("launch.root.Uids", "LAST") - constant("launch.root.Uids", "FIRST") + 1;
+        int uids = constant("launch.root.accounts.Uids", "LAST") - constant("launch.root.accounts.Uids", "FIRST") + 1;
         Map<String, Integer> limits = new HashMap<>();
         limits.put("Accounts, including removed users", constant("auth.registry.UserRegistry", "MAX_USERS"));
         limits.put("UIDs on a node, by default", uids);

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOption;
 import java.net.InetAddress;
 import java.util.Optional;
+import org.carrel.gateway.routing.ClientIdentity;
 import org.carrel.peer.transport.ContentTunnel;
 import org.jspecify.annotations.Nullable;
 

@@ -21,4 +21,7 @@
 /// No class depends on its caller. It reports back through a small interface, such as `GatewayClient`. An event loop
 /// must never block or take a lock that is held during I/O. Blocking work runs on a virtual thread, and returns its
 /// result to the loop.
+///
+/// Steps 2 and 4 are in the package `client`, step 3 is in `routing`, and steps 5 to 7 are in `proxy`. `pages` serves
+/// the requests that need no session. These packages build on `exchange`, `context` and `io`.
 package org.carrel.gateway;

@@ -19,8 +19,8 @@ import org.carrel.domain.route.ContentHost;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.host.StateDirectory;
-import org.carrel.session.agent.BackgroundQueue;
-import org.carrel.session.agent.DownloadingAppCatalog;
+import org.carrel.session.agent.background.BackgroundQueue;
+import org.carrel.session.agent.source.DownloadingAppCatalog;
 
 /// Opens the launchers and the catalog of apps.
 public final class AppServices {

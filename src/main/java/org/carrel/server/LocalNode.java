@@ -28,7 +28,7 @@ import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.session.agent.Agent;
 

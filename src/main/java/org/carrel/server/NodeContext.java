@@ -26,7 +26,7 @@ import org.carrel.config.NodeRevisions;
 import org.carrel.config.Settings;
 import org.carrel.peer.legacy.LegacyBridge;
 import org.carrel.server.host.StateDirectory;
-import org.carrel.session.agent.SteadyClock;
+import org.carrel.session.agent.state.SteadyClock;
 
 /// The parts of the core that open first: storage, users and apps. A [Feature] receives them when it opens.
 public final class NodeContext {

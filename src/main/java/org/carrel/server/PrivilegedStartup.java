@@ -19,7 +19,7 @@ import org.carrel.domain.app.Attachment;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.server.host.Privileges;
 import org.carrel.server.host.ServiceAccount;
 import org.carrel.server.host.StateDirectory;

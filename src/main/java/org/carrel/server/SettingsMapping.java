@@ -14,13 +14,13 @@ import java.util.Set;
 import org.carrel.base.ProgramVersion;
 import org.carrel.config.Settings;
 import org.carrel.domain.route.Addresses;
-import org.carrel.gateway.GatewayLimits;
-import org.carrel.gateway.GatewaySettings;
+import org.carrel.gateway.context.GatewayLimits;
+import org.carrel.gateway.context.GatewaySettings;
 import org.carrel.gateway.tls.ListenerCertificate;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.host.StateDirectory;
-import org.carrel.session.agent.AgentSettings;
-import org.carrel.session.agent.SessionLogArchive;
+import org.carrel.session.agent.state.AgentSettings;
+import org.carrel.session.agent.stop.SessionLogArchive;
 
 /// Derives the configuration of the server's components from the settings.
 public record SettingsMapping(Settings settings) {

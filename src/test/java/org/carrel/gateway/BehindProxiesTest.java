@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Set;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.machine.AddressRange;
+import org.carrel.gateway.context.GatewayLimits;
+import org.carrel.gateway.context.GatewaySettings;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;

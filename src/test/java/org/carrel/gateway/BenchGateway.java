@@ -37,6 +37,8 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.gateway.context.CountingMetrics;
+import org.carrel.gateway.context.GatewaySettings;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Lease;

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import org.carrel.gateway.context.GatewayLimits;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;

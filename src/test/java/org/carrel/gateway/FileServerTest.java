@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.File.Use;
 import org.carrel.base.http.ServedTree;
+import org.carrel.gateway.context.GatewayLimits;
 import org.carrel.gateway.support.DirectoryTree;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;

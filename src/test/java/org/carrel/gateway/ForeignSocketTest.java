@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.gateway.context.GatewayLimits;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import org.carrel.gateway.context.GatewayLimits;
+import org.carrel.gateway.context.GatewaySettings;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.EchoSocket;
 import org.carrel.gateway.support.GatewayFixture;

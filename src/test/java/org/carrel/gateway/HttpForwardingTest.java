@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.text.Message;
+import org.carrel.gateway.context.GatewayLimits;
+import org.carrel.gateway.context.GatewaySettings;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;

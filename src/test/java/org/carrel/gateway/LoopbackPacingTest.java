@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.carrel.gateway.context.GatewaySettings;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.support.GatewayFixture;
 import org.junit.jupiter.api.Test;

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Request;
+import org.carrel.gateway.context.GatewayLimits;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;

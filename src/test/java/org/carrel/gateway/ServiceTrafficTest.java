@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SessionId;
+import org.carrel.gateway.context.GatewayLimits;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;

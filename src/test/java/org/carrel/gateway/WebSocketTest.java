@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.kind.ProxyRules.InputMarker;
+import org.carrel.gateway.context.GatewayLimits;
+import org.carrel.gateway.context.GatewayMetrics;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.EchoSocket;
 import org.carrel.gateway.support.GatewayFixture;

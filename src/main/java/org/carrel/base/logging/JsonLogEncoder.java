@@ -4,11 +4,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.carrel.base.json.Json;
 
 /// Encodes each log event as one line of JSON for log collectors, for example
 /// `{"time":…,"level":…,"logger":…,"message":…,"event":"session started","session":"…","took_ms":12}`.\n\nEach
@@ -16,6 +17,9 @@ import org.carrel.base.json.Json;
 /// statement therefore serves both text and JSON logs.
 final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     private static final String PLACEHOLDER = "={}";
+
+    /// The privileged starter logs too, so using `Json` would add its parsers to root's code (ADR 107).
+    private final ObjectMapper mapper = new ObjectMapper();
 
     @Override
     public byte[] encode(ILoggingEvent event) {
@@ -28,7 +32,11 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
         putFields(line, event.getMessage(), arguments == null ? new Object[0] : arguments);
         IThrowableProxy thrown = event.getThrowableProxy();
         if (thrown != null) line.put("stack", ThrowableProxyUtil.asString(thrown));
-        return (Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        try {
+            return (mapper.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        } catch (JsonProcessingException bug) {
+            throw new IllegalStateException("could not serialize a log event to JSON", bug);
+        }
     }
 
     @Override

@@ -8,7 +8,7 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 
-/// The gateways that respond to this node, which are the candidates for a [ClusterJob].
+/// The gateways that respond to this node, which are the candidates for a [ClusterTask].
 /// @param isGateway whether the local node has the gateway role
 public record Gateways(NodeName local, BooleanSupplier isGateway, Views views) {
     /// Returns the responding gateways, including the local node if it is a gateway.

@@ -15,7 +15,7 @@ import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
-import org.carrel.gateway.HttpChallenges;
+import org.carrel.gateway.context.HttpChallenges;
 import org.carrel.gateway.tls.ListenerCertificate;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;

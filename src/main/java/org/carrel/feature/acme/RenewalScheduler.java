@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.carrel.cluster.claim.Claimant;
-import org.carrel.cluster.claim.ClusterJob;
-import org.carrel.cluster.claim.JobClaim;
+import org.carrel.cluster.claim.ClusterTask;
+import org.carrel.cluster.claim.TaskClaim;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.acme.api.CertificateInfo;
 
@@ -41,7 +41,7 @@ final class RenewalScheduler {
         this.node = orders.node();
         this.time = orders.time();
         this.gateways = gateways;
-        claimant = new Claimant(ClusterJob.of("certificate", store.spec().id()).withTurns(TURN), node, steadyTime);
+        claimant = new Claimant(ClusterTask.of("certificate", store.spec().id()).withTurns(TURN), node, steadyTime);
         advice = new RenewalAdvice(orders.authority(), time, steadyTime);
     }
 
@@ -80,8 +80,8 @@ final class RenewalScheduler {
         return claimant.isMyTurn(gateways.get(), attempt.map(this::claimOf), attempt);
     }
 
-    private JobClaim claimOf(OrderAttempt attempt) {
-        return JobClaim.dated(new NodeName(attempt.node()), attempt.startedAt(), CLAIM_TIMEOUT, time.instant())
+    private TaskClaim claimOf(OrderAttempt attempt) {
+        return TaskClaim.dated(new NodeName(attempt.node()), attempt.startedAt(), CLAIM_TIMEOUT, time.instant())
                 .failedIf(attempt.failed());
     }
 
@@ -99,7 +99,7 @@ final class RenewalScheduler {
     }
 
     private boolean hasPlausibleTime(OrderAttempt attempt) {
-        return JobClaim.isPlausible(attempt.startedAt(), time.instant());
+        return TaskClaim.isPlausible(attempt.startedAt(), time.instant());
     }
 
     boolean isGateway() {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.ClusterTask;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.view.MinimumVersion;
@@ -157,7 +157,10 @@ final class AlertNotifier {
     private boolean isSender(Recipient recipient, Stream<OtherNode> others) {
         List<NodeName> candidates =
                 Stream.concat(Stream.of(me), others.map(OtherNode::name)).toList();
-        return ClusterJob.of("alerts", recipient.id).rank(candidates).getFirst().equals(me);
+        return ClusterTask.of("alerts", recipient.id)
+                .rank(candidates)
+                .getFirst()
+                .equals(me);
     }
 
     private ProblemReport reportOf(NodeName node) {

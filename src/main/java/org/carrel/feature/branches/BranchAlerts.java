@@ -9,7 +9,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
-import org.carrel.session.agent.BranchCommits;
+import org.carrel.session.agent.source.BranchCommits;
 
 /// Reports the failed lookups and updates of all nodes on every gateway.
 record BranchAlerts(AppCatalog catalog, BranchStore store, ClusterReport.Query reports, BooleanSupplier isGateway)

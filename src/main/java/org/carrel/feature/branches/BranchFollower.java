@@ -18,7 +18,7 @@ import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.node.RestartBackoff;
-import org.carrel.session.agent.BranchCommits;
+import org.carrel.session.agent.source.BranchCommits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

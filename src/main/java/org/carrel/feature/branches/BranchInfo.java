@@ -10,8 +10,8 @@ import org.carrel.api.ApiProtocol;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Source;
-import org.carrel.session.agent.BranchCommits;
-import org.carrel.session.agent.CheckoutStatus;
+import org.carrel.session.agent.source.BranchCommits;
+import org.carrel.session.agent.source.CheckoutStatus;
 import org.jspecify.annotations.Nullable;
 
 /// An app's branch in the REST API.

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.carrel.cluster.claim.JobClaim;
+import org.carrel.cluster.claim.TaskClaim;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.replication.Latest;
-import org.carrel.session.agent.BranchCommits;
+import org.carrel.session.agent.source.BranchCommits;
 
 /// The replicated state of one app's branch. Only gateways write it, so an agent cannot choose the code that other
 /// nodes run. The fields merge separately, so failed lookups on one side of a partition do not undo a deployment.
@@ -44,9 +44,9 @@ public record BranchRecord(
         return head.value().equals(live.value()) ? Optional.empty() : head.value();
     }
 
-    Optional<JobClaim> claim() {
+    Optional<TaskClaim> claim() {
         return lookup.value()
-                .map(it -> JobClaim.heldBy(new NodeName(it.node()))
+                .map(it -> TaskClaim.heldBy(new NodeName(it.node()))
                         .failedIf(it.error().isPresent()));
     }
 

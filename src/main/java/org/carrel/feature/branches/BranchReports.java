@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.carrel.peer.rpc.NodeCall;
-import org.carrel.session.agent.CheckoutStatus;
+import org.carrel.session.agent.source.CheckoutStatus;
 
 /// Reads the state of the branches on one node, which may be local or remote.
 interface BranchReports {

@@ -4,7 +4,7 @@ import java.util.function.UnaryOperator;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.app.App;
-import org.carrel.session.agent.BranchCommits;
+import org.carrel.session.agent.source.BranchCommits;
 
 /// The replicated records of the branches, by app.
 record BranchStore(ReplicatedMap<BranchRecord> records) {

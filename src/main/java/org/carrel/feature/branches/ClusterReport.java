@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.ClusterTask;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.session.agent.CheckoutStatus;
+import org.carrel.session.agent.source.CheckoutStatus;
 
 /// The state of the branches on all responding nodes, and the decisions that follow from it.
 record ClusterReport(Map<NodeName, BranchReports.Report> nodes, List<NodeName> gateways) {
@@ -16,14 +16,14 @@ record ClusterReport(Map<NodeName, BranchReports.Report> nodes, List<NodeName> g
         ClusterReport get() throws InterruptedException;
     }
 
-    /// Returns the gateway that follows the branch. A gateway keeps this job until one of its lookups fails.
+    /// Returns the gateway that follows the branch. A gateway keeps this task until one of its lookups fails.
     Optional<NodeName> follower(String key, BranchRecord record) {
         List<NodeName> candidates = nodes.entrySet().stream()
                 .filter(node -> gateways.contains(node.getKey())
                         && node.getValue().keys().contains(key))
                 .map(Map.Entry::getKey)
                 .toList();
-        return ClusterJob.of("branch", key).order(candidates, record.claim()).stream()
+        return ClusterTask.of("branch", key).order(candidates, record.claim()).stream()
                 .findFirst();
     }
 

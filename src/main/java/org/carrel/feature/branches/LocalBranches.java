@@ -12,9 +12,9 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.session.agent.BranchCommits;
-import org.carrel.session.agent.CheckoutStatus;
-import org.carrel.session.agent.DownloadingAppCatalog;
+import org.carrel.session.agent.source.BranchCommits;
+import org.carrel.session.agent.source.CheckoutStatus;
+import org.carrel.session.agent.source.DownloadingAppCatalog;
 
 /// This node's view of the apps that have a branch.
 /// @param isAgent whether this node runs sessions

@@ -39,7 +39,7 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.WebServices;
 import org.carrel.session.Starts;
-import org.carrel.session.agent.NamedUsers;
+import org.carrel.session.agent.steps.NamedUsers;
 import org.carrel.session.placement.AccountStarts;
 import org.carrel.web.page.CourseAccess;
 import org.carrel.web.page.Tab;

@@ -23,8 +23,8 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.session.agent.Agent;
-import org.carrel.session.agent.LaunchStep;
-import org.carrel.session.agent.NamedUsers;
+import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.NamedUsers;
 
 /// Gives the members of a group shared folders in their sessions (docs/adr/0069).
 public final class FoldersFeature implements Feature {

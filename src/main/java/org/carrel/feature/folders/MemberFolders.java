@@ -26,9 +26,9 @@ import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.server.NodeContext;
 import org.carrel.session.LaunchObserver;
-import org.carrel.session.agent.Launch;
-import org.carrel.session.agent.LaunchStep;
-import org.carrel.session.agent.NamedUsers;
+import org.carrel.session.agent.steps.Launch;
+import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.NamedUsers;
 import org.carrel.session.kind.BundledFiles;
 import org.carrel.session.kind.KindDriver.Site;
 

@@ -18,9 +18,9 @@ import org.carrel.base.mail.MailQueue;
 import org.carrel.base.mail.Mailer;
 import org.carrel.base.mail.TemporaryMailException;
 import org.carrel.cluster.claim.Claimant;
-import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.ClusterTask;
 import org.carrel.cluster.claim.Gateways;
-import org.carrel.cluster.claim.JobClaim;
+import org.carrel.cluster.claim.TaskClaim;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.SessionChanges;
@@ -86,7 +86,7 @@ final class JobNotifier implements AutoCloseable {
 
     private void add(Session job) {
         if (job.job().isEmpty() || !(job.state() instanceof Ended ended) || pending.size() >= MAX_PENDING) return;
-        ClusterJob sending = ClusterJob.of("job-mail", job.id().value()).withTurns(TURN);
+        ClusterTask sending = ClusterTask.of("job-mail", job.id().value()).withTurns(TURN);
         pending.putIfAbsent(
                 job.id(), new Pending(job, ended.at(), new Claimant(sending, parts.gateways.local(), parts.time)));
         loop.request();
@@ -107,7 +107,7 @@ final class JobNotifier implements AutoCloseable {
         String id = email.job.id().value();
         Optional<MailClaim> known = parts.claims.get(id);
         if (known.filter(MailClaim::isDone).isPresent()) return true;
-        Optional<JobClaim> holder = known.map(it -> JobClaim.heldBy(new NodeName(it.gateway())));
+        Optional<TaskClaim> holder = known.map(it -> TaskClaim.heldBy(new NodeName(it.gateway())));
         if (!email.claimant.isMyTurn(parts.gateways.reachable(), holder, known)) return false;
         String local = parts.gateways.local().value();
         MailClaim own = known.filter(it -> it.gateway().equals(local))

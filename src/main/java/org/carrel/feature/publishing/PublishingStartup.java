@@ -98,7 +98,7 @@ import org.carrel.session.access.PathModeRule;
 import org.carrel.session.access.PredecessorConnections;
 import org.carrel.session.access.PublishedApis;
 import org.carrel.session.agent.Agent;
-import org.carrel.session.agent.LaunchStep;
+import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.web.page.Tab;
 import org.carrel.web.rest.Publishers;
 

@@ -2,8 +2,8 @@ package org.carrel.feature.quotas;
 
 import org.carrel.domain.user.UserId;
 import org.carrel.session.LaunchObserver;
-import org.carrel.session.agent.Launch;
-import org.carrel.session.agent.LaunchStep;
+import org.carrel.session.agent.steps.Launch;
+import org.carrel.session.agent.steps.LaunchStep;
 
 /// Records the quota baseline of a user's home before a session can write to it.
 record DiskQuotaStep(LaunchObserver quotas) implements LaunchStep {

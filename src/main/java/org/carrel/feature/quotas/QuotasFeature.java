@@ -60,7 +60,7 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.UserServices;
 import org.carrel.session.LaunchObserver;
-import org.carrel.session.agent.LaunchStep;
+import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;
 import org.carrel.web.page.Tab;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.carrel.base.Loop;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
-import org.carrel.session.agent.LaunchStep;
+import org.carrel.session.agent.steps.LaunchStep;
 
 /// Lets users store passwords and keys, which their own editors and jobs receive as environment variables.
 public final class SecretsFeature implements Feature {

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.PrivateEnvironment;
-import org.carrel.session.agent.Launch;
-import org.carrel.session.agent.LaunchStep;
+import org.carrel.session.agent.steps.Launch;
+import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Gives a session that runs as its owner the secrets that the owner has stored (ADR 124).

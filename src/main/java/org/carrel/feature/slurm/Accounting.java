@@ -20,15 +20,16 @@ record Accounting(List<Association> associations, Map<String, Qos> qos) {
     /// The user's membership in an account.
     /// @param lineage the account, followed by those of its ancestors that the user can see
     /// @param partition empty if the association applies to all partitions
-    record Association(List<String> lineage, String partition, List<String> qos, JobLimits limits) {}
+    record Association(List<String> lineage, String partition, List<String> qos, SlurmJobLimits limits) {}
 
     /// A quality of service.
-    record Qos(List<String> flags, JobLimits limits) {
-        static final Qos UNLIMITED = new Qos(List.of(), JobLimits.NONE);
+    record Qos(List<String> flags, SlurmJobLimits limits) {
+        static final Qos UNLIMITED = new Qos(List.of(), SlurmJobLimits.NONE);
 
         static Qos parse(List<String> row, boolean hasLimits) {
             List<String> flags = SlurmQueries.list(row.get(1));
-            JobLimits limits = hasLimits ? JobLimits.parse(row.get(2), row.get(3), row.get(4)) : JobLimits.NONE;
+            SlurmJobLimits limits =
+                    hasLimits ? SlurmJobLimits.parse(row.get(2), row.get(3), row.get(4)) : SlurmJobLimits.NONE;
             // Since Slurm 23.11, this flag turns the amounts into percentages of the cluster. Slurm then decides.
             return new Qos(flags, flags.contains("Relative") ? limits.withUnlimitedAmounts() : limits);
         }
@@ -55,7 +56,7 @@ record Accounting(List<Association> associations, Map<String, Qos> qos) {
                         enforced.contains("qos") && !row.get(3).isEmpty()
                                 ? SlurmQueries.list(row.get(3))
                                 : List.copyOf(qos.keySet()),
-                        hasLimits ? JobLimits.parse(row.get(4), row.get(5)) : JobLimits.NONE));
+                        hasLimits ? SlurmJobLimits.parse(row.get(4), row.get(5)) : SlurmJobLimits.NONE));
         return Optional.of(new Accounting(associations, qos));
     }
 
@@ -86,12 +87,12 @@ record Accounting(List<Association> associations, Map<String, Qos> qos) {
     /// The first limit that is set applies. Source: the Slurm manual, "Resource Limits", "Hierarchy".
     private Optional<Message> refusal(Allocation job, Partition partition, Association association, Qos jobQos) {
         Qos partitionQos = qos.getOrDefault(partition.field("QoS"), Qos.UNLIMITED);
-        JobLimits limits = jobQos.flags.contains("OverPartQOS")
+        SlurmJobLimits limits = jobQos.flags.contains("OverPartQOS")
                 ? jobQos.limits.orElse(partitionQos.limits)
                 : partitionQos.limits.orElse(jobQos.limits);
-        JobLimits maxTime = jobQos.flags.contains("PartitionTimeLimit")
-                ? JobLimits.NONE
-                : JobLimits.parse(partition.field("MaxTime"));
+        SlurmJobLimits maxTime = jobQos.flags.contains("PartitionTimeLimit")
+                ? SlurmJobLimits.NONE
+                : SlurmJobLimits.parse(partition.field("MaxTime"));
         return limits.orElse(association.limits).refusal(job).or(() -> maxTime.refusal(job));
     }
 

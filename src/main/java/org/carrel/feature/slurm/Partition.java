@@ -17,7 +17,7 @@ import org.carrel.launch.protocol.SlurmCommand.Query;
 /// @param nodes the types of node that sinfo lists for the user
 record Partition(String name, Map<String, String> fields, List<NodeType> nodes) {
     /// @param gres the generic resources, such as `gpu:a100:4(S:0-1),shard:8`
-    record NodeType(JobLimits size, String gres) {
+    record NodeType(SlurmJobLimits size, String gres) {
         private static final Pattern GPUS =
                 Pattern.compile("(?:^|,)gpu:(?:([^:,(]+):)?(?:no_consume:)?(\\d{1,6})(?=$|[,(])");
 
@@ -46,7 +46,7 @@ record Partition(String name, Map<String, String> fields, List<NodeType> nodes) 
         Map<String, List<NodeType>> nodes = new HashMap<>();
         for (List<String> row : slurm.table(Query.NODES, 4))
             nodes.computeIfAbsent(row.get(0), _ -> new ArrayList<>())
-                    .add(new NodeType(JobLimits.parse("", "cpu=" + row.get(1), "mem=" + row.get(2)), row.get(3)));
+                    .add(new NodeType(SlurmJobLimits.parse("", "cpu=" + row.get(1), "mem=" + row.get(2)), row.get(3)));
         List<Partition> partitions = new ArrayList<>();
         for (String line : slurm.text(Query.PARTITIONS).lines().toList()) {
             Map<String, String> fields = SlurmQueries.pairs(line, " ");

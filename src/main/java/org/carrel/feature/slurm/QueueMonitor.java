@@ -44,10 +44,10 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QueueMonitor.class);
 
     private final SlurmSettings settings;
-    private final JobNames names;
+    private final SlurmJobNames names;
     private final SlurmRunner runner;
     private final InstantSource time;
-    private final Map<SessionId, TrackedJob> jobs = new ConcurrentHashMap<>();
+    private final Map<SessionId, TrackedSlurmJob> jobs = new ConcurrentHashMap<>();
     /// The sessions that were removed since the last successful list was requested, which may still show them.
     private final Set<SessionId> removed = ConcurrentHashMap.newKeySet();
     private final Loop loop;
@@ -56,7 +56,7 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
     private volatile Optional<String> failure = Optional.empty();
     private Instant polledAt = Instant.EPOCH;
 
-    QueueMonitor(SlurmSettings settings, JobNames names, SlurmRunner runner, InstantSource time) {
+    QueueMonitor(SlurmSettings settings, SlurmJobNames names, SlurmRunner runner, InstantSource time) {
         this.settings = settings;
         this.names = names;
         this.runner = runner;
@@ -67,11 +67,11 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
         });
     }
 
-    void add(TrackedJob job) {
+    void add(TrackedSlurmJob job) {
         jobs.putIfAbsent(job.id, job);
     }
 
-    Optional<TrackedJob> job(SessionId id) {
+    Optional<TrackedSlurmJob> job(SessionId id) {
         return Optional.ofNullable(jobs.get(id));
     }
 
@@ -82,7 +82,8 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
 
     Set<SessionId> sessions() {
         Set<SessionId> all = new HashSet<>(listed.orElse(Map.of()).keySet());
-        for (TrackedJob job : jobs.values()) if (job.existence() == TrackedJob.Existence.EXISTS) all.add(job.id);
+        for (TrackedSlurmJob job : jobs.values())
+            if (job.existence() == TrackedSlurmJob.Existence.EXISTS) all.add(job.id);
         all.removeAll(removed);
         return all;
     }
@@ -111,9 +112,9 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
         // A poll is useful even without tracked jobs, because it finds orphans.
         Duration idle = listed.isEmpty()
                 ? settings.pollInterval()
-                : Collections.max(List.of(TrackedJob.QUIET_INTERVAL, settings.pollInterval()));
+                : Collections.max(List.of(TrackedSlurmJob.QUIET_INTERVAL, settings.pollInterval()));
         Instant due = jobs.values().stream()
-                .map(TrackedJob::nextCheck)
+                .map(TrackedSlurmJob::nextCheck)
                 .reduce(polledAt.plus(idle), BinaryOperator.minBy(Instant::compareTo));
         return Collections.max(List.of(due, polledAt.plus(settings.minPollInterval())));
     }
@@ -134,22 +135,22 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
     }
 
     private void poll(Instant now, List<String> errors) throws InterruptedException {
-        Map<SessionId, List<JobRow>> rows = Map.of();
+        Map<SessionId, List<SlurmJobRow>> rows = Map.of();
         try {
-            rows = listAll().stream().collect(Collectors.groupingBy(JobRow::session));
+            rows = listAll().stream().collect(Collectors.groupingBy(SlurmJobRow::session));
         } catch (IOException failed) {
             // The owners' lists can still succeed, for example if the whole queue is too large.
             errors.add(String.valueOf(failed.getMessage()));
         }
-        Map<UserId, List<TrackedJob>> missing = new HashMap<>();
-        for (TrackedJob job : jobs.values()) {
-            Optional<JobRow> row = rows.getOrDefault(job.id, List.of()).stream()
+        Map<UserId, List<TrackedSlurmJob>> missing = new HashMap<>();
+        for (TrackedSlurmJob job : jobs.values()) {
+            Optional<SlurmJobRow> row = rows.getOrDefault(job.id, List.of()).stream()
                     .filter(it -> names.isAccountOf(job.user, it.account()))
                     .findFirst();
             if (row.isPresent()) {
                 job.onListed(row.get());
                 job.onChecked(now);
-            } else if (job.existence() != TrackedJob.Existence.ENDED)
+            } else if (job.existence() != TrackedSlurmJob.Existence.ENDED)
                 missing.computeIfAbsent(job.user, _ -> new ArrayList<>()).add(job);
         }
         missing.values()
@@ -157,12 +158,12 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
         askOwners(missing, now, errors);
     }
 
-    private List<JobRow> listAll() throws IOException, InterruptedException {
+    private List<SlurmJobRow> listAll() throws IOException, InterruptedException {
         Set<SessionId> removedBefore = Set.copyOf(removed);
         var command = new SlurmCommand.ListJobs(false, RandomBytes.hex(6));
-        List<JobRow> rows = JobRow.parse(runner.run(command).textOrThrow(), command, names);
+        List<SlurmJobRow> rows = SlurmJobRow.parse(runner.run(command).textOrThrow(), command, names);
         Map<SessionId, UserId> owners = new HashMap<>();
-        for (JobRow row : rows)
+        for (SlurmJobRow row : rows)
             if (!row.hasEnded() && !row.state().equals("COMPLETING"))
                 names.userOf(row.account()).ifPresent(user -> owners.putIfAbsent(row.session(), user));
         listed = Optional.of(owners);
@@ -170,30 +171,31 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
         return rows;
     }
 
-    private void askOwners(Map<UserId, List<TrackedJob>> missing, Instant now, List<String> errors)
+    private void askOwners(Map<UserId, List<TrackedSlurmJob>> missing, Instant now, List<String> errors)
             throws InterruptedException {
         boolean isDown = false;
         for (var owner : missing.entrySet()) {
-            List<TrackedJob> own = owner.getValue();
+            List<TrackedSlurmJob> own = owner.getValue();
             own.forEach(job -> job.onChecked(now));
             try {
-                if (isDown) own.forEach(TrackedJob::onUnanswered);
+                if (isDown) own.forEach(TrackedSlurmJob::onUnanswered);
                 else askOwner(owner.getKey(), own);
             } catch (IOException | LaunchException failed) {
                 // Each call to an unreachable controller takes 20 seconds, so do not try every owner.
                 isDown = String.valueOf(failed.getMessage()).contains("slurm_load_jobs error");
                 errors.add("as " + owner.getKey() + ": " + failed.getMessage());
-                own.forEach(TrackedJob::onUnanswered);
+                own.forEach(TrackedSlurmJob::onUnanswered);
             }
         }
     }
 
-    private void askOwner(UserId user, List<TrackedJob> own) throws IOException, LaunchException, InterruptedException {
+    private void askOwner(UserId user, List<TrackedSlurmJob> own)
+            throws IOException, LaunchException, InterruptedException {
         Instant requestedAt = time.instant();
         var command = new SlurmCommand.ListJobs(true, RandomBytes.hex(6));
-        List<JobRow> rows = JobRow.parse(runner.runAs(user, command).textOrThrow(), command, names);
-        for (TrackedJob job : own) {
-            Optional<JobRow> row =
+        List<SlurmJobRow> rows = SlurmJobRow.parse(runner.runAs(user, command).textOrThrow(), command, names);
+        for (TrackedSlurmJob job : own) {
+            Optional<SlurmJobRow> row =
                     rows.stream().filter(it -> it.session().equals(job.id)).findFirst();
             if (row.isPresent()) job.onListed(row.get());
             else if (job.onMissing(requestedAt, time.instant())) job.onGone(endInHistory(job));
@@ -201,14 +203,14 @@ final class QueueMonitor implements AlertSource, AutoCloseable {
     }
 
     /// The exit status of sacct is ignored, because a cluster need not have an accounting database.
-    private Optional<WorkloadStatus> endInHistory(TrackedJob job)
+    private Optional<WorkloadStatus> endInHistory(TrackedSlurmJob job)
             throws IOException, LaunchException, InterruptedException {
         int hours = Math.clamp(Duration.between(job.submittedAt, time.instant()).toHours() + 2, 1, 10_000);
         return runner.runAs(job.user, new SlurmCommand.History(names.of(job.id), hours))
                 .text()
                 .lines()
                 .findFirst()
-                .flatMap(JobStates::endInHistory);
+                .flatMap(SlurmJobStates::endInHistory);
     }
 
     @Override

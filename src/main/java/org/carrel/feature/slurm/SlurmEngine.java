@@ -27,7 +27,7 @@ import org.carrel.launch.protocol.SlurmRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Submits and cancels the jobs of sessions. [QueueMonitor] follows them, and [JobScript] is what they run.
+/// Submits and cancels the jobs of sessions. [QueueMonitor] follows them, and [SlurmJobScript] is what they run.
 ///
 /// A job is never submitted twice. Its name follows from the session's ID, so it can be found and canceled even if the
 /// answer of sbatch was lost, or if Carrel was killed before the answer arrived.
@@ -35,14 +35,14 @@ final class SlurmEngine implements Engine, EngineChoices {
     private static final Logger log = LoggerFactory.getLogger(SlurmEngine.class);
 
     private final SlurmSettings settings;
-    private final JobNames names;
+    private final SlurmJobNames names;
     private final SlurmRunner runner;
     private final InstantSource time;
     private final PolicyCache policies;
     private final QueueMonitor monitor;
     private final String directorySecret = RandomBytes.hex(16);
 
-    SlurmEngine(SlurmSettings settings, JobNames names, SlurmRunner runner, InstantSource time) {
+    SlurmEngine(SlurmSettings settings, SlurmJobNames names, SlurmRunner runner, InstantSource time) {
         this.settings = settings;
         this.names = names;
         this.runner = runner;
@@ -91,7 +91,7 @@ final class SlurmEngine implements Engine, EngineChoices {
         Optional<Message> refusal =
                 refusal(user, submission.request().app(), submission.request().purpose());
 
-        TrackedJob job = new TrackedJob(submission.spec().id(), user, time.instant(), settings);
+        TrackedSlurmJob job = new TrackedSlurmJob(submission.spec().id(), user, time.instant(), settings);
         monitor.add(job);
         try {
             if (refusal.isPresent()) job.onRefused(refusal.get());
@@ -101,7 +101,7 @@ final class SlurmEngine implements Engine, EngineChoices {
             throw refused;
         } catch (IOException | InterruptedException lost) {
             log.warn("could not wait for sbatch session={} reason={}", job.id, lost.toString());
-            job.onAnswerLost("", time.instant(), job.submittedAt.plus(TrackedJob.SUBMIT_WINDOW));
+            job.onAnswerLost("", time.instant(), job.submittedAt.plus(TrackedSlurmJob.SUBMIT_WINDOW));
             if (lost instanceof InterruptedException interrupted) throw interrupted;
         } finally {
             monitor.wakeUp();
@@ -118,13 +118,13 @@ final class SlurmEngine implements Engine, EngineChoices {
                             SlurmOptions.allocation(
                                     submission.request().app(),
                                     submission.request().purpose())),
-                    JobScript.of(submission, settings.carrel()));
+                    SlurmJobScript.of(submission, settings.carrel()));
         } catch (IllegalArgumentException | IOException invalid) {
             throw new LaunchException("the app cannot be started: " + invalid.getMessage(), invalid);
         }
     }
 
-    private void onAnswer(TrackedJob job, SlurmRunner.Output answer) {
+    private void onAnswer(TrackedSlurmJob job, SlurmRunner.Output answer) {
         Instant now = time.instant();
         if (answer.status() == 0) {
             log.info(
@@ -144,7 +144,7 @@ final class SlurmEngine implements Engine, EngineChoices {
     @Override
     public void track(SessionId id, Owner owner, Instant submittedAt) {
         if (!(owner instanceof UserId user)) return;
-        TrackedJob job = new TrackedJob(id, user, submittedAt, settings);
+        TrackedSlurmJob job = new TrackedSlurmJob(id, user, submittedAt, settings);
         job.onResumed(time.instant());
         monitor.add(job);
         monitor.wakeUp();
@@ -152,7 +152,7 @@ final class SlurmEngine implements Engine, EngineChoices {
 
     @Override
     public Optional<WorkloadStatus> status(SessionId id) {
-        return monitor.job(id).flatMap(TrackedJob::status);
+        return monitor.job(id).flatMap(TrackedSlurmJob::status);
     }
 
     @Override
@@ -164,7 +164,7 @@ final class SlurmEngine implements Engine, EngineChoices {
     /// In other states, the end time is an estimate, or the time at which the job ended for any reason.
     @Override
     public Optional<Instant> timeLimit(SessionId id) {
-        return row(id).filter(row -> row.state().equals("RUNNING")).flatMap(JobRow::end);
+        return row(id).filter(row -> row.state().equals("RUNNING")).flatMap(SlurmJobRow::end);
     }
 
     @Override
@@ -181,8 +181,8 @@ final class SlurmEngine implements Engine, EngineChoices {
         return List.of();
     }
 
-    private Optional<JobRow> row(SessionId id) {
-        return monitor.job(id).flatMap(TrackedJob::row);
+    private Optional<SlurmJobRow> row(SessionId id) {
+        return monitor.job(id).flatMap(TrackedSlurmJob::row);
     }
 
     @Override
@@ -192,14 +192,15 @@ final class SlurmEngine implements Engine, EngineChoices {
 
     @Override
     public void remove(SessionId id) throws IOException, InterruptedException {
-        Optional<TrackedJob> job = monitor.job(id);
+        Optional<TrackedSlurmJob> job = monitor.job(id);
         Optional<UserId> owner = job.isPresent() ? Optional.of(job.get().user) : monitor.listedOwner(id);
         // Read this first, because a job that appears after scancel has run is not canceled.
-        TrackedJob.Existence existence = job.map(TrackedJob::existence).orElse(TrackedJob.Existence.EXISTS);
+        TrackedSlurmJob.Existence existence =
+                job.map(TrackedSlurmJob::existence).orElse(TrackedSlurmJob.Existence.EXISTS);
         try {
-            if (owner.isPresent() && existence != TrackedJob.Existence.ENDED)
+            if (owner.isPresent() && existence != TrackedSlurmJob.Existence.ENDED)
                 runner.runAs(owner.get(), new SlurmCommand.Cancel(names.of(id))).textOrThrow();
-            if (existence == TrackedJob.Existence.UNKNOWN)
+            if (existence == TrackedSlurmJob.Existence.UNKNOWN)
                 throw new IOException("Slurm has not yet confirmed whether it received the job");
         } catch (LaunchException noAccount) {
             if (monitor.listedOwner(id).isPresent()) throw new IOException(noAccount.getMessage(), noAccount);

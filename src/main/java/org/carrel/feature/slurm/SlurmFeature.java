@@ -9,7 +9,7 @@ import org.carrel.config.SettingsSection;
 import org.carrel.domain.app.App;
 import org.carrel.launch.engine.Engine;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.SlurmProcess;
+import org.carrel.launch.root.processes.SlurmProcess;
 import org.carrel.server.EngineProvider;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
@@ -38,7 +38,8 @@ public final class SlurmFeature implements Feature, EngineProvider {
 
     @Override
     public Engine open(Settings settings, String installation, ProcessLauncher processes) {
-        JobNames names = new JobNames(installation, settings.sessions().accounts());
+        SlurmJobNames names =
+                new SlurmJobNames(installation, settings.sessions().accounts());
         return new SlurmEngine(settings.of(SlurmSettings.SECTION), names, processes.slurm(), InstantSource.system());
     }
 

@@ -62,7 +62,7 @@ record SlurmPolicy(List<Partition> partitions, boolean hasSubmitPlugin, Optional
         if (!partition.mayFit(job)) return Optional.of(SlurmMessages.TOO_LARGE);
         return accounting.isPresent()
                 ? accounting.get().refusal(job, partition)
-                : JobLimits.parse(partition.field("MaxTime")).refusal(job);
+                : SlurmJobLimits.parse(partition.field("MaxTime")).refusal(job);
     }
 
     /// Returns the first refusal, unless one of the alternatives has none.

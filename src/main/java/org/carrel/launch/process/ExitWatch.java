@@ -19,9 +19,9 @@ import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.carrel.domain.session.Handle;
 import org.carrel.launch.protocol.SessionLeader;
-import org.carrel.launch.root.Libc;
-import org.carrel.launch.root.NativeCalls;
-import org.carrel.launch.root.Proc;
+import org.carrel.launch.root.host.Libc;
+import org.carrel.launch.root.host.NativeCalls;
+import org.carrel.launch.root.host.Proc;
 
 /// Finds the sessions whose leaders have exited, with one system call for all sessions. The watch holds a pidfd for
 /// each leader, which needs no privileges. A pidfd becomes readable when its process exits and then stays readable,

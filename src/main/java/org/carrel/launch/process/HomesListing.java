@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.StoredCopy;
-import org.carrel.launch.root.Directories;
-import org.carrel.launch.root.HomeLabels;
-import org.carrel.launch.root.HomesDirectory;
-import org.carrel.launch.root.ReplicaDirectory;
+import org.carrel.launch.root.homes.HomeLabels;
+import org.carrel.launch.root.homes.HomesDirectory;
+import org.carrel.launch.root.homes.ReplicaDirectory;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.launch.storage.StoredCopies;
 
 /// The privileged starter's last listing of the homes and their copies, which answers the periodic checks while the

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Set;
 import org.carrel.launch.LocalProcesses.Listener;
 import org.carrel.launch.protocol.SessionLeader;
-import org.carrel.launch.root.Proc;
-import org.carrel.launch.root.ProcStat;
-import org.carrel.launch.root.SessionDirectory;
-import org.carrel.launch.root.SessionProcesses;
-import org.carrel.launch.root.SystemAccounts;
+import org.carrel.launch.root.accounts.SystemAccounts;
+import org.carrel.launch.root.host.Proc;
+import org.carrel.launch.root.host.ProcStat;
+import org.carrel.launch.root.host.SessionDirectory;
+import org.carrel.launch.root.processes.SessionProcesses;
 
 /// Determines who is listening on a loopback port. According to proc(5), each line of `/proc/net/tcp` contains the
 /// address and port in hexadecimal, the state (`0A` means listening), the uid and the socket's inode.

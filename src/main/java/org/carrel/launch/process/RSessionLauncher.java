@@ -31,12 +31,12 @@ import org.carrel.launch.WorkloadLog;
 import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.protocol.ProcessControl;
 import org.carrel.launch.protocol.RSession;
-import org.carrel.launch.root.Directories;
-import org.carrel.launch.root.Proc;
-import org.carrel.launch.root.RserverSocketRelay;
-import org.carrel.launch.root.SessionDirectory;
-import org.carrel.launch.root.SystemAccounts;
-import org.carrel.launch.root.SystemAccounts.Account;
+import org.carrel.launch.root.accounts.SystemAccounts;
+import org.carrel.launch.root.accounts.SystemAccounts.Account;
+import org.carrel.launch.root.host.Directories;
+import org.carrel.launch.root.host.Proc;
+import org.carrel.launch.root.host.SessionDirectory;
+import org.carrel.launch.root.network.RserverSocketRelay;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

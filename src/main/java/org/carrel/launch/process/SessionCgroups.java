@@ -10,8 +10,8 @@ import org.carrel.domain.session.MemoryCounters;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Cgroup;
 import org.carrel.launch.protocol.SessionLeader;
-import org.carrel.launch.root.Directories;
-import org.carrel.launch.root.SessionDirectory;
+import org.carrel.launch.root.host.Directories;
+import org.carrel.launch.root.host.SessionDirectory;
 
 /// Reads the memory counters of running and ended sessions, without the privileged starter. This class is thread-safe.
 final class SessionCgroups {

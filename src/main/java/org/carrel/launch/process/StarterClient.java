@@ -31,7 +31,7 @@ import org.carrel.launch.protocol.StarterMessages.Request;
 import org.carrel.launch.protocol.StarterMessages.Response;
 import org.carrel.launch.protocol.StarterWire;
 import org.carrel.launch.protocol.UserFiles;
-import org.carrel.launch.root.RSessions;
+import org.carrel.launch.root.processes.RSessions;
 import org.carrel.launch.storage.FolderCheck;
 
 /// Implements `ProcessControl` by sending requests to the privileged starter. If the starter is not running, every

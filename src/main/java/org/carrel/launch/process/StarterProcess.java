@@ -15,8 +15,8 @@ import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.protocol.StarterLoopReport;
 import org.carrel.launch.protocol.StarterMessages.Configuration;
 import org.carrel.launch.protocol.StarterWire;
-import org.carrel.launch.root.Directories;
 import org.carrel.launch.root.StarterCommand;
+import org.carrel.launch.root.host.Directories;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,7 @@ import org.carrel.base.Trigger;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.launch.protocol.StarterMessages.Request;
 import org.carrel.launch.protocol.StarterMessages.Response;
-import org.carrel.launch.root.RSessions;
+import org.carrel.launch.root.processes.RSessions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

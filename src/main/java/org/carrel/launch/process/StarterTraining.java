@@ -12,8 +12,8 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.root.Directories;
 import org.carrel.launch.root.StarterCommand;
+import org.carrel.launch.root.host.Directories;
 
 /// Runs the privileged starter in training mode to create its AOT cache. Source: JEP 514.
 public final class StarterTraining {

@@ -19,7 +19,7 @@ import org.carrel.launch.protocol.HomeRequest;
 import org.carrel.launch.protocol.StarterMessages.Request;
 import org.carrel.launch.protocol.StarterMessages.Response;
 import org.carrel.launch.protocol.UserFiles;
-import org.carrel.launch.root.RsyncReplicas;
+import org.carrel.launch.root.files.RsyncReplicas;
 import org.carrel.launch.storage.FileWorkers;
 
 /// Accesses users' files through the privileged starter.

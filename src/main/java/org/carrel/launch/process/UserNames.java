@@ -2,7 +2,7 @@ package org.carrel.launch.process;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.carrel.launch.root.SystemAccounts;
+import org.carrel.launch.root.accounts.SystemAccounts;
 
 /// Resolves uids to user names through the machine's name services, such as files or LDAP. An unknown uid resolves to
 /// its number. Up to `MAX_CACHE_SIZE` results are cached for a minute. This class is not thread-safe.

@@ -30,8 +30,44 @@ import org.carrel.launch.protocol.RSession;
 import org.carrel.launch.protocol.SessionLeader;
 import org.carrel.launch.protocol.SlurmCommand;
 import org.carrel.launch.protocol.SlurmRunner;
-import org.carrel.launch.root.SessionDirectory.FileOwner;
-import org.carrel.launch.root.SystemAccounts.Account;
+import org.carrel.launch.root.accounts.AccountGroups;
+import org.carrel.launch.root.accounts.OtherUsers;
+import org.carrel.launch.root.accounts.PamSession;
+import org.carrel.launch.root.accounts.PasswdFiles;
+import org.carrel.launch.root.accounts.PasswdOverlay;
+import org.carrel.launch.root.accounts.Setpriv;
+import org.carrel.launch.root.accounts.SlurmAccounts;
+import org.carrel.launch.root.accounts.SystemAccounts;
+import org.carrel.launch.root.accounts.SystemAccounts.Account;
+import org.carrel.launch.root.accounts.Uids;
+import org.carrel.launch.root.accounts.UserFileDeleter;
+import org.carrel.launch.root.cgroups.Cgroups;
+import org.carrel.launch.root.cgroups.LocalCgroupWriter;
+import org.carrel.launch.root.files.ChangedOriginals;
+import org.carrel.launch.root.files.DiskUseByUid;
+import org.carrel.launch.root.files.LocalUserFiles;
+import org.carrel.launch.root.files.StaleDirectoryCleaner;
+import org.carrel.launch.root.files.WrittenFileCollector;
+import org.carrel.launch.root.homes.FolderFiles;
+import org.carrel.launch.root.homes.GroupDirectories;
+import org.carrel.launch.root.host.Directories;
+import org.carrel.launch.root.host.NativeCalls;
+import org.carrel.launch.root.host.Proc;
+import org.carrel.launch.root.host.ProcStat;
+import org.carrel.launch.root.host.SessionDirectory;
+import org.carrel.launch.root.host.SessionDirectory.FileOwner;
+import org.carrel.launch.root.host.SessionUids;
+import org.carrel.launch.root.network.ContainerEngineProxy;
+import org.carrel.launch.root.network.PrivatePorts;
+import org.carrel.launch.root.processes.ConnectionProcesses;
+import org.carrel.launch.root.processes.ProcessFinder;
+import org.carrel.launch.root.processes.RSessions;
+import org.carrel.launch.root.processes.SessionProcesses;
+import org.carrel.launch.root.processes.SessionSignals;
+import org.carrel.launch.root.processes.SessionUsage;
+import org.carrel.launch.root.processes.SlurmProcess;
+import org.carrel.launch.root.processes.Spawn;
+import org.carrel.launch.root.processes.TmpfsMounts;
 import org.carrel.launch.storage.FolderCheck;
 
 /// Controls session processes directly from this JVM. If the JVM runs as an ordinary user, all sessions have its uid.
@@ -103,12 +139,12 @@ public final class LocalProcessControl implements ProcessControl {
 
     /// Creates an instance for a process that runs as root.
     /// @param gateway the uid and gid of the unprivileged part of Carrel, which connects to sockets and reads logs
-    static LocalProcessControl ofRoot(Directories directories, FileOwner gateway, Uids uids, Cgroups cgroups)
+    public static LocalProcessControl ofRoot(Directories directories, FileOwner gateway, Uids uids, Cgroups cgroups)
             throws IOException {
         return ofRoot(directories, gateway, uids, cgroups, new PasswdOverlay(ETC));
     }
 
-    static LocalProcessControl ofRoot(
+    public static LocalProcessControl ofRoot(
             Directories directories, FileOwner gateway, Uids uids, Cgroups cgroups, PasswdOverlay names)
             throws IOException {
         return new LocalProcessControl(directories, Optional.of(uids), gateway, FileOwner.self(), cgroups, names);
@@ -243,7 +279,7 @@ public final class LocalProcessControl implements ProcessControl {
 
     /// Updates each session's copies of `/etc/passwd` and `/etc/group` after the machine's originals have been
     /// replaced.
-    void refreshPasswdFiles() throws IOException, InterruptedException {
+    public void refreshPasswdFiles() throws IOException, InterruptedException {
         for (SessionLeader leader : scan()) names.remount(leader.pid(), SessionDirectory.of(directories, leader.id()));
     }
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// Updates the sessions' copies of `/etc/passwd` and `/etc/group` whenever the machine's originals are replaced; see
 /// `PasswdOverlay`. The watcher also updates all copies when it starts, because it may have missed a replacement.
-final class PasswdFileWatcher implements AutoCloseable {
+public final class PasswdFileWatcher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PasswdFileWatcher.class);
     private static final Set<String> FILES = Set.of("passwd", "group");
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -34,15 +34,15 @@ final class PasswdFileWatcher implements AutoCloseable {
     }
 
     /// Opens an inotify instance.
-    interface WatchFactory {
+    public interface WatchFactory {
         WatchService open() throws IOException;
     }
 
-    static PasswdFileWatcher open(LocalProcessControl processControl) {
+    public static PasswdFileWatcher open(LocalProcessControl processControl) {
         return open(processControl, processControl.etc().getFileSystem()::newWatchService);
     }
 
-    static PasswdFileWatcher open(LocalProcessControl processControl, WatchFactory watches) {
+    public static PasswdFileWatcher open(LocalProcessControl processControl, WatchFactory watches) {
         return new PasswdFileWatcher(processControl, watches);
     }
 

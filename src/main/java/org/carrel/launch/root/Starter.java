@@ -34,7 +34,10 @@ import org.carrel.launch.protocol.SessionLeader;
 import org.carrel.launch.protocol.StarterMessages.Request;
 import org.carrel.launch.protocol.StarterMessages.Response;
 import org.carrel.launch.protocol.StarterWire;
-import org.carrel.launch.root.SessionDirectory.FileOwner;
+import org.carrel.launch.root.accounts.Uids;
+import org.carrel.launch.root.files.LocalUserFiles;
+import org.carrel.launch.root.host.SessionDirectory.FileOwner;
+import org.carrel.launch.root.network.ContainerEngineProxy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.carrel.base.file.FileModes;
+import org.carrel.launch.root.host.Directories;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

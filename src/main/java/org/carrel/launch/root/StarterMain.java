@@ -12,7 +12,12 @@ import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UidRange;
 import org.carrel.launch.protocol.StarterLoopReport;
 import org.carrel.launch.protocol.StarterMessages.Configuration;
-import org.carrel.launch.root.SessionDirectory.FileOwner;
+import org.carrel.launch.root.accounts.ExtraUids;
+import org.carrel.launch.root.cgroups.Cgroups;
+import org.carrel.launch.root.homes.UidsOnDisk;
+import org.carrel.launch.root.host.Directories;
+import org.carrel.launch.root.host.SessionDirectory.FileOwner;
+import org.carrel.launch.root.network.RserverSocketRelay;
 
 /// The entry point of the privileged starter, a separate JVM that runs as root. The starter exits when its standard
 /// input closes, so it does not outlive the parent Carrel process. Sessions keep running without the starter.

@@ -26,14 +26,14 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.admin.TrialHost;
 import org.carrel.launch.docker.DockerLauncher;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.TrialHost;
 import org.carrel.server.KindRegistry;
 import org.carrel.session.Progress;
 import org.carrel.session.StartResult;
 import org.carrel.session.agent.Agent;
-import org.carrel.session.agent.AgentSettings;
+import org.carrel.session.agent.state.AgentSettings;
 
 /// Implements `carrel check --start`. A temporary agent plans, launches, probes and stops the session, exactly as the
 /// server's agent would.

@@ -19,7 +19,7 @@ import org.carrel.config.Settings;
 import org.carrel.config.Settings.ProxySharing;
 import org.carrel.domain.Defaults;
 import org.carrel.domain.app.App;
-import org.carrel.launch.root.HomeImport;
+import org.carrel.launch.admin.HomeImport;
 import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.host.NativeLibraries;
 import org.carrel.session.kind.EditorSettings;

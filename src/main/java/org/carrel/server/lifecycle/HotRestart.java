@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
-import org.carrel.gateway.GatewayHandoff;
+import org.carrel.gateway.exchange.GatewayHandoff;
 import org.carrel.gateway.restart.HandedConnection;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.restart.Successor;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.carrel.gateway.Gateway;
-import org.carrel.gateway.GatewayHandoff;
+import org.carrel.gateway.exchange.GatewayHandoff;
 import org.carrel.gateway.restart.HandedConnection;
 import org.carrel.gateway.restart.HandoverMessage.Use;
 import org.carrel.gateway.restart.Successor;

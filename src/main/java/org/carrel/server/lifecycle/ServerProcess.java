@@ -19,7 +19,7 @@ import org.carrel.config.RevisionStartup;
 import org.carrel.config.Settings;
 import org.carrel.domain.session.End;
 import org.carrel.domain.text.Message;
-import org.carrel.gateway.GatewayHandoff;
+import org.carrel.gateway.exchange.GatewayHandoff;
 import org.carrel.gateway.restart.ControlSocket;
 import org.carrel.gateway.restart.HandedConnection;
 import org.carrel.gateway.restart.HandoverMessage.Me;

@@ -2,8 +2,8 @@ package org.carrel.server.metrics;
 
 import java.util.Locale;
 import java.util.Map;
-import org.carrel.gateway.CountingMetrics;
-import org.carrel.gateway.GatewayMetrics.Refusal;
+import org.carrel.gateway.context.CountingMetrics;
+import org.carrel.gateway.context.GatewayMetrics.Refusal;
 
 /// Registers the gateway's counters in `/metrics`.
 public final class TrafficGauges {

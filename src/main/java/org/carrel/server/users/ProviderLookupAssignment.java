@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.ClusterTask;
 import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -44,6 +44,6 @@ public record ProviderLookupAssignment(
     }
 
     static NodeName assignedGateway(UserId user, List<NodeName> gateways) {
-        return ClusterJob.of("lookup", user.value()).rank(gateways).getFirst();
+        return ClusterTask.of("lookup", user.value()).rank(gateways).getFirst();
     }
 }

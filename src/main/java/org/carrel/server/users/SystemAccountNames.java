@@ -14,8 +14,8 @@ import org.carrel.config.ProviderSettings;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.root.SessionAccounts;
-import org.carrel.launch.root.SystemAccounts;
+import org.carrel.launch.root.accounts.SessionAccounts;
+import org.carrel.launch.root.accounts.SystemAccounts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

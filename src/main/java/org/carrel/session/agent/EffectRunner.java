@@ -15,6 +15,12 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.launch.LocalProcesses;
+import org.carrel.session.agent.start.ReadinessWait;
+import org.carrel.session.agent.start.SessionStartup;
+import org.carrel.session.agent.state.AgentContext;
+import org.carrel.session.agent.state.AppSamples;
+import org.carrel.session.agent.state.SessionRuntime;
+import org.carrel.session.agent.stop.SessionShutdown;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

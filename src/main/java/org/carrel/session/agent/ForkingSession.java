@@ -11,6 +11,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.ForkingServers.Child;
+import org.carrel.session.agent.state.AgentContext;
 import org.carrel.session.kind.KindDriver;
 
 /// A ready session whose workload forks a process for each connection.

@@ -14,6 +14,8 @@ import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.node.NodeState;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.session.agent.state.AgentContext;
+import org.carrel.session.agent.state.AgentEventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

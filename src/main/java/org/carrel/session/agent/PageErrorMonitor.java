@@ -10,6 +10,7 @@ import org.carrel.cluster.view.ViewFollower;
 import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.session.agent.storage.RotatingLog;
 import org.carrel.session.kind.ShinyDriver;
 import org.carrel.session.kind.ShinyPageErrors;
 import org.slf4j.Logger;

@@ -20,6 +20,7 @@ import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

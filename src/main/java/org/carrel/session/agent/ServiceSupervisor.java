@@ -34,6 +34,8 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.session.StartResult;
+import org.carrel.session.agent.state.AgentContext;
+import org.carrel.session.agent.storage.MetadataFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

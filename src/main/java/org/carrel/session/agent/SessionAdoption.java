@@ -28,6 +28,15 @@ import org.carrel.domain.text.Message;
 import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.session.agent.state.AgentContext;
+import org.carrel.session.agent.state.SessionRuntime;
+import org.carrel.session.agent.state.Sleeper;
+import org.carrel.session.agent.storage.LastUseFile;
+import org.carrel.session.agent.storage.MemoryKillFile;
+import org.carrel.session.agent.storage.SessionJournal;
+import org.carrel.session.agent.storage.SessionRecord;
+import org.carrel.session.agent.storage.SharingFile;
+import org.carrel.session.agent.storage.SleepFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,7 @@ import org.carrel.base.simulation.InvariantViolation;
 import org.carrel.base.simulation.Simulation;
 import org.carrel.base.simulation.SimulationScenario;
 
-/// One job on two to five gateways, with up to six faults. Gateway 0 has no permanent fault.
+/// One task on two to five gateways, with up to six faults. Gateway 0 has no permanent fault.
 public record ClaimScenario(long seed, Style style, int gateways, List<Fault> inputs) implements SimulationScenario {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -28,7 +28,7 @@ public record ClaimScenario(long seed, Style style, int gateways, List<Fault> in
         SMALL_SKEW,
         LARGE_SKEW,
         DEATH,
-        /// The gateway responds, but no longer knows the job.
+        /// The gateway responds, but no longer knows the task.
         DOWNGRADE,
         /// Every further attempt of the gateway fails.
         DEFECT
@@ -60,13 +60,13 @@ public record ClaimScenario(long seed, Style style, int gateways, List<Fault> in
         return of(seed).newSimulation().findViolation().map(InvariantViolation::sentence);
     }
 
-    ClusterJob job() {
-        ClusterJob job = ClusterJob.of(style.name(), Long.toString(seed));
+    ClusterTask task() {
+        ClusterTask task = ClusterTask.of(style.name(), Long.toString(seed));
         return switch (style) {
-            case CERTIFICATE -> job.withTurns(Duration.ofSeconds(15));
-            case RUN -> job.withTurns(Duration.ofSeconds(10)).withTimeout(TIMEOUT);
-            case BRANCH -> job;
-            case ASSIGNMENT -> job.withTurns(Duration.ZERO);
+            case CERTIFICATE -> task.withTurns(Duration.ofSeconds(15));
+            case RUN -> task.withTurns(Duration.ofSeconds(10)).withTimeout(TIMEOUT);
+            case BRANCH -> task;
+            case ASSIGNMENT -> task.withTurns(Duration.ZERO);
         };
     }
 

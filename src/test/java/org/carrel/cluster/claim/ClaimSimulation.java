@@ -26,7 +26,7 @@ final class ClaimSimulation extends Simulation {
     private static final long DETECTION = 5 * SECOND;
     private static final long DEADLINE = 600 * SECOND;
 
-    /// The replicated record. Number 0 means that nobody has claimed the job.
+    /// The replicated record. Number 0 means that nobody has claimed the task.
     /// @param at the true time of the claim
     /// @param skew the error of the holder's clock at that time
     private record Entry(int number, int holder, long at, long skew, boolean failed, boolean done) {
@@ -39,7 +39,7 @@ final class ClaimSimulation extends Simulation {
     private final ClaimScenario scenario;
     private final SplittableRandom random;
     private final List<Gateway> gateways;
-    /// Whether a fault has occurred after which the job may run twice.
+    /// Whether a fault has occurred after which the task may run twice.
     private boolean isDisturbed;
     private boolean isDone;
 
@@ -56,7 +56,7 @@ final class ClaimSimulation extends Simulation {
         gateways.forEach(Gateway::start);
         for (Fault fault : scenario.inputs()) scheduler.scheduleAt(fault.atSecond() * SECOND, () -> inject(fault));
         runUntil(() -> isFinished() ? 0 : DEADLINE);
-        if (!isFinished()) throw new InvariantViolation("J3", "the job was left undone");
+        if (!isFinished()) throw new InvariantViolation("J3", "the task was left undone");
     }
 
     private boolean isFinished() {
@@ -94,7 +94,7 @@ final class ClaimSimulation extends Simulation {
                 gateway.kill();
             }
             case DOWNGRADE -> {
-                gateway.knowsJob = false;
+                gateway.knowsTask = false;
                 if (gateway.process.isUp()) gateway.start();
             }
             case DEFECT -> gateway.isDefective = true;
@@ -114,7 +114,7 @@ final class ClaimSimulation extends Simulation {
         Entry entry = new Entry(scenario.style() == Style.ASSIGNMENT ? 1 : 0, 1, 0, 0, false, false);
         List<NodeName> view = List.of();
         long skew;
-        boolean knowsJob = true;
+        boolean knowsTask = true;
         boolean isCutOff;
         boolean isDead;
         boolean isDefective;
@@ -139,7 +139,7 @@ final class ClaimSimulation extends Simulation {
             process.start();
             for (Gateway other : gateways) if (reaches(other)) merge(other.entry);
             detect();
-            Claimant claimant = new Claimant(scenario.job(), name, () -> instant(scheduler.now()));
+            Claimant claimant = new Claimant(scenario.task(), name, () -> instant(scheduler.now()));
             process.scheduleAfter(random.nextLong(SECOND), () -> check(claimant));
         }
 
@@ -156,20 +156,20 @@ final class ClaimSimulation extends Simulation {
         void check(Claimant claimant) {
             process.scheduleAfter(SECOND, () -> check(claimant));
             write(entry);
-            if (!knowsJob || isBusy || entry.done() || scheduler.now() + skew < DUE) claimant.reset();
+            if (!knowsTask || isBusy || entry.done() || scheduler.now() + skew < DUE) claimant.reset();
             else if (claimant.isMyTurn(view, readClaim(), entry)) claim();
         }
 
-        Optional<JobClaim> readClaim() {
+        Optional<TaskClaim> readClaim() {
             if (entry.number() == 0) return Optional.empty();
             NodeName holder = gateways.get(entry.holder()).name;
-            JobClaim claim = scenario.style() == Style.CERTIFICATE
-                    ? JobClaim.dated(
+            TaskClaim claim = scenario.style() == Style.CERTIFICATE
+                    ? TaskClaim.dated(
                             holder,
                             instant(entry.at() + entry.skew()),
                             ClaimScenario.TIMEOUT,
                             instant(scheduler.now() + skew))
-                    : JobClaim.heldBy(holder);
+                    : TaskClaim.heldBy(holder);
             return Optional.of(claim.failedIf(entry.failed()));
         }
 
@@ -196,13 +196,13 @@ final class ClaimSimulation extends Simulation {
                 case BRANCH, ASSIGNMENT -> false;
             };
             if (!mayHaveExpired && lastMissed.getOrDefault(holder, Long.MIN_VALUE) < scheduler.now() - DETECTION)
-                throw new InvariantViolation("J1", name + " took the job from " + holder.name + ", which responds");
+                throw new InvariantViolation("J1", name + " took the task from " + holder.name + ", which responds");
         }
 
         void work(Entry own) {
             trace("starts");
             if (!isDisturbed && (isDone || gateways.stream().anyMatch(it -> it.isWorking)))
-                throw new InvariantViolation("J2", name + " started the job a second time");
+                throw new InvariantViolation("J2", name + " started the task a second time");
             isWorking = true;
             process.scheduleAfter(WORK, () -> {
                 trace(isDefective ? "fails" : "finishes");

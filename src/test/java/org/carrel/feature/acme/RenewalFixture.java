@@ -27,7 +27,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.carrel.base.audit.Audit;
-import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.ClusterTask;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.domain.machine.NodeName;
@@ -138,7 +138,7 @@ public final class RenewalFixture {
     /// Starts gateways, and returns them in the order of their turns.
     List<TestGateway> start(String... names) throws IOException {
         List<TestGateway> started = new ArrayList<>();
-        for (NodeName name : ClusterJob.of("certificate", SPEC.id())
+        for (NodeName name : ClusterTask.of("certificate", SPEC.id())
                 .rank(Stream.of(names).map(NodeName::new).toList()))
             started.add(new TestGateway(name, new MemoryDisk(), SPEC));
         replicate();

@@ -14,7 +14,7 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.session.agent.CheckoutStatus;
+import org.carrel.session.agent.source.CheckoutStatus;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.Stores;
 import org.junit.jupiter.api.Test;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class QueueMonitorTest {
     private final TestClock clock = new TestClock();
     private final FakeSlurm slurm = new FakeSlurm();
-    private final JobNames names = new JobNames("0123456789ab", TestJob.ACCOUNTS);
+    private final SlurmJobNames names = new SlurmJobNames("0123456789ab", TestSlurmJob.ACCOUNTS);
     private SlurmSettings settings;
     private QueueMonitor monitor;
 
@@ -55,7 +55,7 @@ class QueueMonitorTest {
 
     @Test
     void a_connected_job_is_checked_rarely_until_it_disconnects() throws Exception {
-        TrackedJob job = submit("user1");
+        TrackedSlurmJob job = submit("user1");
         job.onConnectionChange(true, clock.instant());
         assertThat(callsWithin(200)).containsExactly(0, 120);
         job.onConnectionChange(false, clock.instant());
@@ -73,7 +73,7 @@ class QueueMonitorTest {
 
     @Test
     void a_long_outage_ends_no_job() throws Exception {
-        TrackedJob job = submit("user1");
+        TrackedSlurmJob job = submit("user1");
         callsWithin(1);
         slurm.controller = FakeSlurm.Controller.PAUSED;
         callsWithin(7200);
@@ -82,16 +82,17 @@ class QueueMonitorTest {
 
     @Test
     void the_first_list_after_a_pause_does_not_prove_that_a_job_was_lost() throws Exception {
-        TrackedJob job = new TrackedJob(LauncherContract.newId(), new UserId("user1"), clock.instant(), settings);
+        TrackedSlurmJob job =
+                new TrackedSlurmJob(LauncherContract.newId(), new UserId("user1"), clock.instant(), settings);
         job.onAnswerLost("timeout", clock.instant(), clock.instant());
         monitor.add(job);
         slurm.controller = FakeSlurm.Controller.PAUSED;
         callsWithin(200);
         slurm.controller = FakeSlurm.Controller.UP;
         assertThat(callsWithin(10)).isNotEmpty();
-        assertThat(job.existence()).isEqualTo(TrackedJob.Existence.UNKNOWN);
+        assertThat(job.existence()).isEqualTo(TrackedSlurmJob.Existence.UNKNOWN);
         callsWithin(10);
-        assertThat(job.existence()).isEqualTo(TrackedJob.Existence.ENDED);
+        assertThat(job.existence()).isEqualTo(TrackedSlurmJob.Existence.ENDED);
     }
 
     @Test
@@ -99,10 +100,11 @@ class QueueMonitorTest {
         String row = "1|%s|user1|TIMEOUT|short|N/A|N/A|0|None|" + names.of(LauncherContract.newId()) + "|(null)\n";
         String other = "2|marker|user2|RUNNING|short|N/A|N/A|0|None|name\n";
         var command = new SlurmCommand.ListJobs(false, "marker");
-        assertThat(JobRow.parse(other + row.formatted("guess"), command, names)).isEmpty();
-        assertThat(JobRow.parse(other + row.formatted("marker"), command, names))
+        assertThat(SlurmJobRow.parse(other + row.formatted("guess"), command, names))
+                .isEmpty();
+        assertThat(SlurmJobRow.parse(other + row.formatted("marker"), command, names))
                 .hasSize(1);
-        assertThatThrownBy(() -> JobRow.parse("JOBID USER\n1 user1\n", command, names))
+        assertThatThrownBy(() -> SlurmJobRow.parse("JOBID USER\n1 user1\n", command, names))
                 .isInstanceOf(IOException.class);
     }
 
@@ -116,24 +118,24 @@ class QueueMonitorTest {
             throws Exception {
         String line = "1|marker|user1|PENDING|%s|N/A|N/A|0:0|%s|%s|(null)"
                 .formatted(partitions, reason, names.of(LauncherContract.newId()));
-        JobRow row = JobRow.parse(line, new SlurmCommand.ListJobs(false, "marker"), names)
+        SlurmJobRow row = SlurmJobRow.parse(line, new SlurmCommand.ListJobs(false, "marker"), names)
                 .getFirst();
-        assertThat(JobStates.status(row))
+        assertThat(SlurmJobStates.status(row))
                 .containsInstanceOf(waits ? WorkloadStatus.Waiting.class : WorkloadStatus.Terminated.class);
     }
 
     @ParameterizedTest
     @CsvSource({"768,3", "3:0,3", "9,137", "0:9,137", "0,0"})
     void reads_the_exit_status_in_the_old_and_the_new_format(String text, int status) {
-        assertThat(JobRow.exitStatus(text)).isEqualTo(status);
+        assertThat(SlurmJobRow.exitStatus(text)).isEqualTo(status);
     }
 
-    private TrackedJob submit(String user) throws Exception {
-        TestJob job = new TestJob(user, "");
+    private TrackedSlurmJob submit(String user) throws Exception {
+        TestSlurmJob job = new TestSlurmJob(user, "");
         slurm.runAs(
                 job.user,
                 new SlurmCommand.Submit(names.of(job.id), SlurmOptions.allocation(job.app, Purpose.INTERACTIVE), ""));
-        TrackedJob tracked = new TrackedJob(job.id, job.user, clock.instant(), settings);
+        TrackedSlurmJob tracked = new TrackedSlurmJob(job.id, job.user, clock.instant(), settings);
         tracked.onAccepted(clock.instant());
         monitor.add(tracked);
         return tracked;

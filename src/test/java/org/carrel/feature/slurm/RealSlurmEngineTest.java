@@ -47,7 +47,7 @@ class RealSlurmEngineTest extends SlurmContract {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         cluster = SlurmCluster.get();
-        starter = new SlurmStarter(directory, TestJob.ACCOUNTS);
+        starter = new SlurmStarter(directory, TestSlurmJob.ACCOUNTS);
         program = cluster.installCarrel();
         original = Files.readString(CONFIGURATION);
         // Shorter delays change none of Slurm's answers.
@@ -156,10 +156,10 @@ class RealSlurmEngineTest extends SlurmContract {
 
     @Test
     void reports_a_lack_of_time_or_memory_and_leaves_no_files() throws Exception {
-        SessionId late = submit(new TestJob("user1", "hours=0.5").running("trap '' TERM; exec sleep 900"));
-        SessionId large = submit(new TestJob("user1", "").running("exec tail /dev/zero"));
-        SessionId child = submit(new TestJob("user1", "").running("tail /dev/zero; true"));
-        SessionId module = submit(new TestJob("user1", "modules=missing/1.0"));
+        SessionId late = submit(new TestSlurmJob("user1", "hours=0.5").running("trap '' TERM; exec sleep 900"));
+        SessionId large = submit(new TestSlurmJob("user1", "").running("exec tail /dev/zero"));
+        SessionId child = submit(new TestSlurmJob("user1", "").running("tail /dev/zero; true"));
+        SessionId module = submit(new TestSlurmJob("user1", "modules=missing/1.0"));
         awaitAlive(late);
         cluster.run("scontrol", "update", "JobId=" + field(late, "%i"), "TimeLimit=60");
         Await.until(
@@ -178,7 +178,7 @@ class RealSlurmEngineTest extends SlurmContract {
             var history = new SlurmCommand.History(names.of(id), 2);
             Await.until(
                     "sacct agrees",
-                    () -> JobStates.endInHistory(starter.runAs(new UserId("user1"), history)
+                    () -> SlurmJobStates.endInHistory(starter.runAs(new UserId("user1"), history)
                                     .textOrThrow()
                                     .strip())
                             .equals(engine.status(id)));
@@ -187,14 +187,14 @@ class RealSlurmEngineTest extends SlurmContract {
 
     @Test
     void a_job_on_a_failed_node_is_not_run_again() throws Exception {
-        SessionId id = submit(new TestJob("user1", "partition=long"));
+        SessionId id = submit(new TestSlurmJob("user1", "partition=long"));
         awaitAlive(id);
         cluster.run("scontrol", "update", "NodeName=c2", "State=down", "Reason=test");
         // Otherwise the node would return to service by itself.
         cluster.run("scontrol", "update", "NodeName=c2", "State=drain", "Reason=test");
         try {
             assertThat(awaitEnd(id)).isEqualTo(terminated(Cause.NODE_LOST));
-            awaitReason(submit(new TestJob("user1", "partition=long")), "unavailable or reserved");
+            awaitReason(submit(new TestSlurmJob("user1", "partition=long")), "unavailable or reserved");
         } finally {
             cluster.run("scontrol", "update", "NodeName=c2", "State=resume");
             cluster.daemon("slurmd-c2").restart();
@@ -203,9 +203,9 @@ class RealSlurmEngineTest extends SlurmContract {
 
     @Test
     void explains_a_job_that_slurm_could_not_launch() throws Exception {
-        SessionId id = submit(new TestJob("user1", "partition=closed"));
+        SessionId id = submit(new TestSlurmJob("user1", "partition=closed"));
         cluster.run("scontrol", "update", "JobId=" + field(id, "%i"), "StdOut=/nowhere/log", "Partition=short");
-        assertThat(awaitEnd(id)).isEqualTo(JobStates.cannotStart(SlurmMessages.LAUNCH_FAILED));
+        assertThat(awaitEnd(id)).isEqualTo(SlurmJobStates.cannotStart(SlurmMessages.LAUNCH_FAILED));
     }
 
     @Test
@@ -213,7 +213,7 @@ class RealSlurmEngineTest extends SlurmContract {
         Path profile = Files.writeString(
                 cluster.home("user3").resolve(".bash_profile"), "[[ $0 != *slurm_script ]] || kill -KILL $$\n");
         try {
-            SessionId id = submit(new TestJob("user3", ""));
+            SessionId id = submit(new TestSlurmJob("user3", ""));
             assertThat(awaitEnd(id)).isEqualTo(new WorkloadStatus.Exited(137));
             assertThat(field(id, "%r")).matches("JobLaunchFailure|RaisedSignal.*");
         } finally {
@@ -226,7 +226,7 @@ class RealSlurmEngineTest extends SlurmContract {
         Path profile =
                 Files.writeString(cluster.home("user3").resolve(".bash_profile"), "export CARREL_JAVA_HOME=/nowhere\n");
         try {
-            assertThat(awaitEnd(submit(new TestJob("user3", ""))).toString())
+            assertThat(awaitEnd(submit(new TestSlurmJob("user3", ""))).toString())
                     .contains("Carrel could not run on the compute node", "JDK 25");
         } finally {
             Files.delete(profile);
@@ -237,7 +237,7 @@ class RealSlurmEngineTest extends SlurmContract {
     void a_job_has_its_modules_and_gpus_even_in_srun_and_leaves_the_home_alone() throws Exception {
         String home = cluster.home("user2").toString();
         String before = cluster.run("find", home, "-printf", "%p %T@\n");
-        TestJob job = new TestJob("user2", "modules=greeting gpus=2")
+        TestSlurmJob job = new TestSlurmJob("user2", "modules=greeting gpus=2")
                 .running("srun sh -c 'echo $(id -un) $GREETING $CUDA_VISIBLE_DEVICES $PWD'");
         assertThat(report(job)).isEqualTo("user2 hello 0,1 " + home);
         assertThat(cluster.run("find", home, "-printf", "%p %T@\n")).isEqualTo(before);
@@ -245,7 +245,7 @@ class RealSlurmEngineTest extends SlurmContract {
 
     @Test
     void an_image_has_a_private_tmp_and_a_private_port_and_the_secret_stays_private() throws Exception {
-        TestJob job = new TestJob("user1", "partition=long")
+        TestSlurmJob job = new TestSlurmJob("user1", "partition=long")
                 .running("httpd -p 8000 -h /srv/www; touch /tmp/own; echo $(id -un) \"$TEXT\" $(ls /tmp | wc -l)");
         job.container = Optional.of(new Container(TestImage.TINY.directory().toString()));
         job.environment = Map.of("TEXT", "$(id) 'a'");
@@ -267,7 +267,7 @@ class RealSlurmEngineTest extends SlurmContract {
 
     @Test
     void the_starter_takes_no_options_from_a_script_and_does_not_act_as_slurm() throws Exception {
-        TestJob job = new TestJob("user1", "partition=closed");
+        TestSlurmJob job = new TestSlurmJob("user1", "partition=closed");
         var submit = new SlurmCommand.Submit(
                 names.of(job.id),
                 SlurmOptions.allocation(job.app, Purpose.INTERACTIVE),
@@ -281,19 +281,20 @@ class RealSlurmEngineTest extends SlurmContract {
     void a_partition_of_another_group_is_refused_but_a_hidden_one_is_usable() throws Exception {
         configure(configuration
                 + "PartitionName=own Nodes=c1 AllowGroups=user1\nPartitionName=hidden Nodes=c1 Hidden=YES\n");
-        TestJob other = new TestJob("user2", "partition=own");
+        TestSlurmJob other = new TestSlurmJob("user2", "partition=own");
         assertThat(((EngineChoices) engine).refusal(other.user, other.app)).contains(SlurmMessages.NO_PARTITION);
         for (String partition : List.of("own", "hidden"))
-            awaitAlive(submit(new TestJob("user1", "partition=" + partition)));
+            awaitAlive(submit(new TestSlurmJob("user1", "partition=" + partition)));
     }
 
     @Test
     void the_controller_gets_one_request_for_all_jobs() throws Exception {
-        List<TestJob> jobs = SlurmCluster.USERS.stream()
-                .map(user -> new TestJob(user, "partition=closed"))
+        List<TestSlurmJob> jobs = SlurmCluster.USERS.stream()
+                .map(user -> new TestSlurmJob(user, "partition=closed"))
                 .toList();
         QueueMonitor monitor = new QueueMonitor(settings(), names, starter, InstantSource.system());
-        for (TestJob job : jobs) monitor.add(new TrackedJob(submit(job), job.user, Instant.now(), settings()));
+        for (TestSlurmJob job : jobs)
+            monitor.add(new TrackedSlurmJob(submit(job), job.user, Instant.now(), settings()));
         engine.close();
         cluster.run("sdiag", "--reset");
         monitor.pollIfDue();
@@ -302,11 +303,12 @@ class RealSlurmEngineTest extends SlurmContract {
                 .asString()
                 .contains("count:1 ");
         assertThat(jobs)
-                .allMatch(job -> monitor.job(job.id).flatMap(TrackedJob::status).isPresent());
+                .allMatch(job ->
+                        monitor.job(job.id).flatMap(TrackedSlurmJob::status).isPresent());
     }
 
     /// Returns the output of a job on c2, and leaves the job running.
-    private String report(TestJob job) throws Exception {
+    private String report(TestSlurmJob job) throws Exception {
         submit(job.running("(" + job.script + ") >$TMPDIR/part 2>&1; mv $TMPDIR/part $TMPDIR/report; exec sleep 900"));
         String file = engine.directory(job.id) + "/tmp/report";
         Await.until("the job's output", timeout(), () -> {

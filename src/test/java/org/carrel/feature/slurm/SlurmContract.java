@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /// Adds Slurm's own answers to the contract of all engines. It runs against the real Slurm and against `FakeSlurm`.
 abstract class SlurmContract extends EngineContract {
-    final JobNames names = new JobNames(installation, TestJob.ACCOUNTS);
+    final SlurmJobNames names = new SlurmJobNames(installation, TestSlurmJob.ACCOUNTS);
     /// Makes the queries about limits fail, so that Slurm itself has to judge each job.
     volatile boolean areLimitsUnknown;
     /// Simulates a starter that is killed after sbatch has run.
@@ -72,12 +72,13 @@ abstract class SlurmContract extends EngineContract {
                 return output;
             }
         };
-        return new SlurmEngine(settings(), new JobNames(id, TestJob.ACCOUNTS), faulty, InstantSource.system());
+        return new SlurmEngine(
+                settings(), new SlurmJobNames(id, TestSlurmJob.ACCOUNTS), faulty, InstantSource.system());
     }
 
     @Override
     protected LaunchSpec spec(SessionId id, String directory, List<String> command) {
-        return new TestJob("user1", "").spec(id, directory, command);
+        return new TestSlurmJob("user1", "").spec(id, directory, command);
     }
 
     @Override
@@ -85,26 +86,26 @@ abstract class SlurmContract extends EngineContract {
         return activeJobs(id) > 0;
     }
 
-    private static Map<TestJob, Message> impossibleJobs() {
+    private static Map<TestSlurmJob, Message> impossibleJobs() {
         return Map.ofEntries(
-                Map.entry(new TestJob("user1", "account=none"), SlurmMessages.NO_ACCOUNT),
-                Map.entry(new TestJob("user2", "account=course"), SlurmMessages.NO_ACCOUNT),
-                Map.entry(new TestJob("stranger", ""), SlurmMessages.NO_ACCOUNT),
-                Map.entry(new TestJob("user1", "partition=none"), SlurmMessages.NO_PARTITION),
-                Map.entry(new TestJob("user2", "qos=single"), SlurmMessages.NO_QOS),
-                Map.entry(new TestJob("user1", "mib=900000"), SlurmMessages.TOO_LARGE),
-                Map.entry(new TestJob("user1", "gpus=3"), SlurmMessages.TOO_LARGE),
-                Map.entry(new TestJob("user1", "gpus=1 gpu-type=a100"), SlurmMessages.TOO_LARGE),
+                Map.entry(new TestSlurmJob("user1", "account=none"), SlurmMessages.NO_ACCOUNT),
+                Map.entry(new TestSlurmJob("user2", "account=course"), SlurmMessages.NO_ACCOUNT),
+                Map.entry(new TestSlurmJob("stranger", ""), SlurmMessages.NO_ACCOUNT),
+                Map.entry(new TestSlurmJob("user1", "partition=none"), SlurmMessages.NO_PARTITION),
+                Map.entry(new TestSlurmJob("user2", "qos=single"), SlurmMessages.NO_QOS),
+                Map.entry(new TestSlurmJob("user1", "mib=900000"), SlurmMessages.TOO_LARGE),
+                Map.entry(new TestSlurmJob("user1", "gpus=3"), SlurmMessages.TOO_LARGE),
+                Map.entry(new TestSlurmJob("user1", "gpus=1 gpu-type=a100"), SlurmMessages.TOO_LARGE),
                 // Slurm accepts the following jobs.
-                Map.entry(new TestJob("user1", "cpu=64"), SlurmMessages.TOO_LARGE),
-                Map.entry(new TestJob("user1", "hours=10"), SlurmMessages.TOO_LONG),
-                Map.entry(new TestJob("user1", "qos=single"), SlurmMessages.TOO_LONG),
-                Map.entry(new TestJob("user4", "partition=long"), SlurmMessages.ACCOUNT_EXCLUDED));
+                Map.entry(new TestSlurmJob("user1", "cpu=64"), SlurmMessages.TOO_LARGE),
+                Map.entry(new TestSlurmJob("user1", "hours=10"), SlurmMessages.TOO_LONG),
+                Map.entry(new TestSlurmJob("user1", "qos=single"), SlurmMessages.TOO_LONG),
+                Map.entry(new TestSlurmJob("user4", "partition=long"), SlurmMessages.ACCOUNT_EXCLUDED));
     }
 
     @Test
     void a_users_short_job_runs_although_its_editor_asks_for_too_much_time() throws Exception {
-        TestJob job = new TestJob("user1", "hours=10");
+        TestSlurmJob job = new TestSlurmJob("user1", "hours=10");
         job.purpose = new Job(List.of("fit"), "", Duration.ofMinutes(10));
         awaitAlive(submit(job));
     }
@@ -114,18 +115,18 @@ abstract class SlurmContract extends EngineContract {
         unsetMemory();
         // Until Carrel has seen the nodes, it requests memory, and Slurm refuses the job.
         areLimitsUnknown = true;
-        assertThat(awaitEnd(submit(new TestJob("user3", ""))))
-                .isEqualTo(JobStates.cannotStart(SlurmMessages.TOO_LARGE));
+        assertThat(awaitEnd(submit(new TestSlurmJob("user3", ""))))
+                .isEqualTo(SlurmJobStates.cannotStart(SlurmMessages.TOO_LARGE));
         areLimitsUnknown = false;
-        awaitAlive(submit(new TestJob("user1", "")));
+        awaitAlive(submit(new TestSlurmJob("user1", "")));
         areLimitsUnknown = true;
-        awaitAlive(submit(new TestJob("user2", "")));
+        awaitAlive(submit(new TestSlurmJob("user2", "")));
 
         SlurmRunner slurm = slurm();
         var report = SlurmCheck.run(
                 settings(),
-                TestJob.ACCOUNTS,
-                List.of(new TestJob("user1", "").app),
+                TestSlurmJob.ACCOUNTS,
+                List.of(new TestSlurmJob("user1", "").app),
                 query -> slurm.run(query).textOrThrow());
         assertThat(report.warnings()).singleElement().asString().contains("set RealMemory");
     }
@@ -133,9 +134,9 @@ abstract class SlurmContract extends EngineContract {
     @Test
     void an_impossible_job_is_neither_offered_nor_submitted() throws Exception {
         for (var each : impossibleJobs().entrySet()) {
-            TestJob job = each.getKey();
+            TestSlurmJob job = each.getKey();
             assertThat(((EngineChoices) engine).refusal(job.user, job.app)).contains(each.getValue());
-            assertThat(engine.status(submit(job))).contains(JobStates.cannotStart(each.getValue()));
+            assertThat(engine.status(submit(job))).contains(SlurmJobStates.cannotStart(each.getValue()));
             assertThat(activeJobs(job.id)).isZero();
         }
     }
@@ -143,15 +144,15 @@ abstract class SlurmContract extends EngineContract {
     @Test
     void an_impossible_job_ends_with_a_reason_if_only_slurm_can_judge_it() throws Exception {
         areLimitsUnknown = true;
-        Map<TestJob, Message> jobs = impossibleJobs();
-        for (TestJob job : jobs.keySet()) submit(job);
+        Map<TestSlurmJob, Message> jobs = impossibleJobs();
+        for (TestSlurmJob job : jobs.keySet()) submit(job);
         for (var each : jobs.entrySet()) {
             SessionId id = each.getKey().id;
             // Slurm may report the general reason PartitionConfig before a specific one, or instead of it.
             assertThat(awaitEnd(id))
                     .isIn(
-                            JobStates.cannotStart(each.getValue()),
-                            JobStates.cannotStart(SlurmMessages.OUTSIDE_PARTITION));
+                            SlurmJobStates.cannotStart(each.getValue()),
+                            SlurmJobStates.cannotStart(SlurmMessages.OUTSIDE_PARTITION));
             engine.remove(id);
             assertThat(activeJobs(id)).isZero();
         }
@@ -159,15 +160,15 @@ abstract class SlurmContract extends EngineContract {
 
     @Test
     void a_waiting_job_has_a_reason_a_place_and_an_estimate() throws Exception {
-        awaitAlive(submit(new TestJob("user1", "partition=long cpu=4")));
-        awaitAlive(submit(new TestJob("user1", "qos=single hours=0.5")));
-        SessionId limited = submit(new TestJob("user1", "qos=single hours=0.5"));
-        assertThat(engine.status(submit(new TestJob("user1", "qos=single hours=0.5"))))
-                .contains(JobStates.cannotStart(
+        awaitAlive(submit(new TestSlurmJob("user1", "partition=long cpu=4")));
+        awaitAlive(submit(new TestSlurmJob("user1", "qos=single hours=0.5")));
+        SessionId limited = submit(new TestSlurmJob("user1", "qos=single hours=0.5"));
+        assertThat(engine.status(submit(new TestSlurmJob("user1", "qos=single hours=0.5"))))
+                .contains(SlurmJobStates.cannotStart(
                         Message.of("slurm.submit-limit", "you have already submitted as many jobs as Slurm allows")));
-        SessionId first = submit(new TestJob("user2", "partition=long cpu=4"));
-        SessionId second = submit(new TestJob("user3", "partition=long cpu=4"));
-        SessionId closed = submit(new TestJob("user2", "partition=closed"));
+        SessionId first = submit(new TestSlurmJob("user2", "partition=long cpu=4"));
+        SessionId second = submit(new TestSlurmJob("user3", "partition=long cpu=4"));
+        SessionId closed = submit(new TestSlurmJob("user2", "partition=closed"));
 
         assertThat(awaitReason(first, "nodes are busy").ahead()).hasValue(0);
         assertThat(awaitReason(second, "higher priority").ahead()).hasValue(1);
@@ -189,7 +190,7 @@ abstract class SlurmContract extends EngineContract {
     @Test
     void a_paused_controller_runs_the_unanswered_job_exactly_once() throws Exception {
         areLimitsUnknown = true;
-        TestJob job = new TestJob("user1", "");
+        TestSlurmJob job = new TestSlurmJob("user1", "");
         setPaused(true);
         try {
             awaitReason(submit(job), "not responding");
@@ -203,7 +204,7 @@ abstract class SlurmContract extends EngineContract {
     @Test
     void a_job_is_found_if_the_starter_dies_before_it_answers() throws Exception {
         losesAnswers = true;
-        SessionId id = submit(new TestJob("user1", "partition=closed"));
+        SessionId id = submit(new TestSlurmJob("user1", "partition=closed"));
         awaitReason(id, "closed");
         assertThat(activeJobs(id)).isOne();
         engine.remove(id);
@@ -212,11 +213,11 @@ abstract class SlurmContract extends EngineContract {
 
     @Test
     void a_stopped_controller_refuses_new_jobs_and_raises_an_alert() throws Exception {
-        SessionId waiting = submit(new TestJob("user1", "partition=closed"));
+        SessionId waiting = submit(new TestSlurmJob("user1", "partition=closed"));
         stopScheduler();
         try {
-            assertThat(engine.status(submit(new TestJob("user1", ""))))
-                    .contains(JobStates.cannotStart(
+            assertThat(engine.status(submit(new TestSlurmJob("user1", ""))))
+                    .contains(SlurmJobStates.cannotStart(
                             Message.of("slurm.unreachable", "Slurm is not reachable; try again later")));
             awaitReason(waiting, "not responding");
             Await.until("an alert", () -> engine.activeAlerts().toString().contains("Unable to contact"));
@@ -230,7 +231,7 @@ abstract class SlurmContract extends EngineContract {
     @Test
     void hidden_jobs_are_followed_as_their_owner() throws Exception {
         hideJobs();
-        SessionId id = submit(new TestJob("user2", ""));
+        SessionId id = submit(new TestSlurmJob("user2", ""));
         awaitAlive(id);
         assertThat(slurm().run(new SlurmCommand.ListJobs(false, "x")).textOrThrow())
                 .isEmpty();
@@ -241,13 +242,13 @@ abstract class SlurmContract extends EngineContract {
 
     @Test
     void the_job_of_another_user_with_the_same_name_is_not_the_session() throws Exception {
-        TestJob job = new TestJob("user1", "partition=closed");
+        TestSlurmJob job = new TestSlurmJob("user1", "partition=closed");
         UserId other = new UserId("user2");
         slurm().runAs(
                         other,
                         new SlurmCommand.Submit(
                                 names.of(job.id),
-                                SlurmOptions.allocation(new TestJob("user2", "hours=10").app, Purpose.INTERACTIVE),
+                                SlurmOptions.allocation(new TestSlurmJob("user2", "hours=10").app, Purpose.INTERACTIVE),
                                 "true\n"))
                 .textOrThrow();
         awaitReason(submit(job), "closed");
@@ -259,7 +260,7 @@ abstract class SlurmContract extends EngineContract {
     void the_check_names_what_is_missing() throws Exception {
         SlurmRunner slurm = slurm();
         List<App> apps = Stream.of("", "partition=gone", "account=x qos=y", "partition=closed", "hours=3")
-                .map(options -> new TestJob("user1", options).app)
+                .map(options -> new TestSlurmJob("user1", options).app)
                 .toList();
         var report = SlurmCheck.run(
                 settings(),
@@ -277,7 +278,7 @@ abstract class SlurmContract extends EngineContract {
         assertThat(report.warnings()).hasSize(2).asString().contains("closed is not up", SlurmMessages.TOO_LONG.text());
     }
 
-    SessionId submit(TestJob job) throws Exception {
+    SessionId submit(TestSlurmJob job) throws Exception {
         engine.submit(job.submission(engine.directory(job.id)));
         return job.id;
     }

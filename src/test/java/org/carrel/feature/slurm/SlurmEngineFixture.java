@@ -12,7 +12,7 @@ public final class SlurmEngineFixture {
         Duration interval = Duration.ofSeconds(1);
         return new SlurmEngine(
                 new SlurmSettings("/carrel", "/tmp", interval, interval, Duration.ofDays(1)),
-                new JobNames("0123456789ab", TestJob.ACCOUNTS),
+                new SlurmJobNames("0123456789ab", TestSlurmJob.ACCOUNTS),
                 new FakeSlurm(),
                 InstantSource.system());
     }

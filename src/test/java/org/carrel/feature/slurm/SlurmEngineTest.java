@@ -105,12 +105,12 @@ class SlurmEngineTest extends SlurmContract {
     void explains_a_job_that_slurm_could_not_launch(String reason) throws Exception {
         SessionId id = startRunning();
         slurm.set(names.of(id), "FAILED", reason, 53);
-        assertThat(awaitEnd(id)).isEqualTo(JobStates.cannotStart(SlurmMessages.LAUNCH_FAILED));
+        assertThat(awaitEnd(id)).isEqualTo(SlurmJobStates.cannotStart(SlurmMessages.LAUNCH_FAILED));
     }
 
     @Test
     void a_removal_waits_for_an_sbatch_that_outlived_the_previous_process() throws Exception {
-        TestJob job = new TestJob("user1", "");
+        TestSlurmJob job = new TestSlurmJob("user1", "");
         engine.track(job.id, job.user, Instant.now());
         Await.until("several polls", () -> slurm.commands.size() > 12);
         assertThatThrownBy(() -> engine.remove(job.id)).isInstanceOf(IOException.class);
@@ -126,7 +126,7 @@ class SlurmEngineTest extends SlurmContract {
     @Test
     void an_unanswered_job_that_never_appears_ends_with_the_error() throws Exception {
         setPaused(true);
-        SessionId id = submit(new TestJob("stranger", ""));
+        SessionId id = submit(new TestSlurmJob("stranger", ""));
         setPaused(false);
         assertThat(awaitEnd(id).toString()).contains(SlurmMessages.NOT_ACCEPTED.text(), "Socket timed out");
     }

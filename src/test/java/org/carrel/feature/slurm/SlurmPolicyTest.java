@@ -30,7 +30,7 @@ class SlurmPolicyTest {
     void requests_memory_unless_all_suitable_nodes_report_one_megabyte(String nodes, String options, boolean hasMemory)
             throws Exception {
         slurm.overrides.put(Query.NODES, nodes.replace(' ', '\n'));
-        TestJob job = new TestJob("user1", options);
+        TestSlurmJob job = new TestSlurmJob("user1", options);
         try (PolicyCache cache = new PolicyCache(slurm, new TestClock())) {
             assertThat(cache.request(job.user, SlurmOptions.allocation(job.app, Purpose.INTERACTIVE))
                                     .memoryMib()
@@ -108,7 +108,7 @@ class SlurmPolicyTest {
     }
 
     private Optional<String> refusal(String user, String options) throws Exception {
-        TestJob job = new TestJob(user, options);
+        TestSlurmJob job = new TestSlurmJob(user, options);
         return SlurmPolicy.read(query -> slurm.runAs(job.user, query).textOrThrow())
                 .refusal(SlurmOptions.allocation(job.app, Purpose.INTERACTIVE))
                 .map(Message::text);

@@ -73,7 +73,7 @@ class SlurmSettingsTest {
         FakeSlurm slurm = new FakeSlurm();
         Callable<EngineProvider.Report> check = () -> SlurmCheck.run(
                 settings.of(SlurmSettings.SECTION),
-                TestJob.ACCOUNTS,
+                TestSlurmJob.ACCOUNTS,
                 settings.catalog().apps(),
                 query -> slurm.run(query).textOrThrow());
         slurm.hidesJobs = true;

@@ -6,7 +6,7 @@ import io.netty.handler.ssl.OpenSslContext;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import org.carrel.gateway.GatewayLimits;
+import org.carrel.gateway.context.GatewayLimits;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.support.PemFiles;

@@ -45,7 +45,7 @@ import org.carrel.launch.MemoryControlChecks;
 import org.carrel.launch.Signal;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.support.AccountFiles;
 import org.carrel.support.Await;
 import org.carrel.support.Dockerd;

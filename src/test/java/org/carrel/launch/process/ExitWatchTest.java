@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.protocol.SessionLeader;
-import org.carrel.launch.root.NativeCalls;
-import org.carrel.launch.root.Proc;
+import org.carrel.launch.root.host.NativeCalls;
+import org.carrel.launch.root.host.Proc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,10 @@
 package org.carrel.launch.root;
 
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.launch.root.accounts.Uids;
+import org.carrel.launch.root.cgroups.Cgroups;
+import org.carrel.launch.root.host.Directories;
+import org.carrel.launch.root.host.SessionDirectory;
 import org.carrel.support.Needs;
 
 @Needs(Needs.Thing.ROOT)

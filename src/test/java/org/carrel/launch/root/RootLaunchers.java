@@ -3,7 +3,10 @@ package org.carrel.launch.root;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.SessionDirectory.FileOwner;
+import org.carrel.launch.root.accounts.Uids;
+import org.carrel.launch.root.cgroups.Cgroups;
+import org.carrel.launch.root.host.Directories;
+import org.carrel.launch.root.host.SessionDirectory.FileOwner;
 
 /// Opens a launcher with separate uids and real cgroups, where a second JVM for the starter would be too slow.
 public final class RootLaunchers {

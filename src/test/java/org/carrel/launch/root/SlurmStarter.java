@@ -10,7 +10,12 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.StarterClient;
 import org.carrel.launch.protocol.SlurmCommand;
 import org.carrel.launch.protocol.SlurmRunner;
-import org.carrel.launch.root.SessionDirectory.FileOwner;
+import org.carrel.launch.root.accounts.Setpriv;
+import org.carrel.launch.root.accounts.Uids;
+import org.carrel.launch.root.cgroups.Cgroups;
+import org.carrel.launch.root.host.Directories;
+import org.carrel.launch.root.host.SessionDirectory.FileOwner;
+import org.carrel.launch.root.processes.SlurmProcess;
 
 /// Runs Slurm commands through a privileged starter in this JVM. This class requires root.
 public final class SlurmStarter implements SlurmRunner, AutoCloseable {

@@ -16,7 +16,7 @@ import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.root.SessionAccounts;
+import org.carrel.launch.root.accounts.SessionAccounts;
 import org.junit.jupiter.api.Test;
 
 class SystemAccountNamesTest {

@@ -45,6 +45,11 @@ import org.carrel.launch.Launcher;
 import org.carrel.session.Authors;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.StartResult;
+import org.carrel.session.agent.background.BackgroundQueue;
+import org.carrel.session.agent.state.AgentContext;
+import org.carrel.session.agent.state.AgentSettings;
+import org.carrel.session.agent.steps.LaunchExtensions;
+import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.support.FakeUsers;
 
 /// Provides a fake machine and a catalog of fake apps, on which tests open one agent at a time. The clock follows real
@@ -217,7 +222,7 @@ public final class AgentFixture implements AutoCloseable {
         return await(agent, startGranted(agent, owner, app).id(), "ready");
     }
 
-    static SessionKey key(String owner, String app) {
+    public static SessionKey key(String owner, String app) {
         return new SessionKey(Owner.parse(owner), new AppId(app), SessionKey.DEFAULT_NAME);
     }
 

@@ -35,6 +35,7 @@ import org.carrel.session.Homes;
 import org.carrel.session.StartResult;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.agent.storage.SessionRecordFormat;
 import org.carrel.session.history.SessionAuditor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -31,6 +31,8 @@ import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.Signal;
+import org.carrel.session.agent.monitor.EngineWatcher;
+import org.carrel.session.agent.storage.SessionJournal;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

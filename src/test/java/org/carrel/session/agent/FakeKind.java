@@ -19,8 +19,8 @@ import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.StateFiles;
 
 /// The driver for the apps that [FakeMachine] runs. An app listens on a TCP port if its last argument is "port".
-final class FakeKind implements KindDriver {
-    static final KindId ID = new KindId("fake");
+public final class FakeKind implements KindDriver {
+    public static final KindId ID = new KindId("fake");
     volatile boolean working;
     final AtomicInteger busyProbes = new AtomicInteger();
     volatile Set<KindTrait> traits = Set.of();

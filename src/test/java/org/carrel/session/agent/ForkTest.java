@@ -28,6 +28,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.session.agent.warm.ForkParentSupervisor;
 import org.carrel.session.kind.ShinyDriver;
 import org.carrel.session.kind.ShinyResumeCheck;
 import org.carrel.support.Await;

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.launch.LaunchSpec;
+import org.carrel.session.agent.steps.Launch;
+import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Site;
 import org.junit.jupiter.api.Test;

@@ -35,8 +35,10 @@ import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.text.Message;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.session.StartResult;
+import org.carrel.session.agent.state.AgentSettings;
+import org.carrel.session.agent.state.SteadyClock;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.support.Await;
 

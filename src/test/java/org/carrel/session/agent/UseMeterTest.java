@@ -29,6 +29,7 @@ import org.carrel.domain.session.Purpose;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.StartResult;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;

@@ -26,7 +26,7 @@ import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.Signal;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Probe;
 import org.carrel.session.kind.KindDriver.Site;

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.config.InstallationDefaults;
 import org.carrel.config.Settings;
-import org.carrel.launch.root.HomesStorage;
+import org.carrel.launch.root.homes.HomesStorage;
 import org.carrel.server.host.StateDirectory;
 
 /// Decides which files of this node are backed up. The backup includes every file that the settings refer to. It also

@@ -32,7 +32,7 @@ import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
 import org.carrel.feature.homes.api.StoredHomes;
 import org.carrel.feature.usage.api.StoredLedger;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.HomesStorage;
+import org.carrel.launch.root.homes.HomesStorage;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.peer.legacy.StoredUsers;
 import org.carrel.server.FeatureSet;
@@ -40,7 +40,7 @@ import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.host.Privileges;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.server.lifecycle.StartupChecks;
-import org.carrel.session.agent.SessionJournal;
+import org.carrel.session.agent.storage.SessionJournal;
 import org.jspecify.annotations.Nullable;
 
 /// Restores one node from a backup onto this machine. The settings and state files come first, because the settings say

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.base.Trigger;
-import org.carrel.cluster.claim.ClusterJob;
-import org.carrel.cluster.claim.JobClaim;
+import org.carrel.cluster.claim.ClusterTask;
+import org.carrel.cluster.claim.TaskClaim;
 import org.carrel.domain.machine.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,8 +83,8 @@ final class AssignmentScheduler implements AutoCloseable {
 
     /// Gateways do not wait for each other, because a late collection would include changes after the deadline.
     private boolean mayClaim(Assignment assignment) {
-        JobClaim claim = JobClaim.heldBy(new NodeName(assignment.gateway().value()));
-        return ClusterJob.of("assignment", assignment.id())
+        TaskClaim claim = TaskClaim.heldBy(new NodeName(assignment.gateway().value()));
+        return ClusterTask.of("assignment", assignment.id())
                 .withTurns(Duration.ZERO)
                 .allows(node, gateways.get(), Optional.of(claim), Duration.ZERO);
     }

@@ -18,7 +18,7 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Renderer;
 import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
 import org.carrel.launch.Launcher.WorkloadStatus;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 
 /// Monitors one build step until it ends, and copies the step's output to the build log. The step is untrusted, so this
 /// class enforces the limits that the kernel does not.

@@ -9,8 +9,8 @@ import org.carrel.domain.app.SecretValue;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.PrivateEnvironment;
-import org.carrel.session.agent.Launch;
-import org.carrel.session.agent.LaunchStep;
+import org.carrel.session.agent.steps.Launch;
+import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Gives the session of a published app its private variables and its content key.

@@ -31,7 +31,7 @@ import org.carrel.feature.publishing.service.ReleaseFiles;
 import org.carrel.feature.publishing.service.ReleaseInstaller;
 import org.carrel.feature.publishing.service.RenderEnvironment;
 import org.carrel.feature.publishing.service.Renderer;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

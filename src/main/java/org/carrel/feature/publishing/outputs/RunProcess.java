@@ -30,7 +30,7 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.ReleaseDistribution;
 import org.carrel.feature.publishing.service.ReleaseFiles;
 import org.carrel.feature.publishing.service.Renderer;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.Loop;
-import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.ClusterTask;
 import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.view.SessionTable;
 import org.carrel.domain.machine.NodeName;
@@ -125,7 +125,7 @@ public final class ScalingLoop implements ScalingPeer, AutoCloseable {
 
     /// Returns whether a gateway of higher rank has agreed to coordinate.
     private boolean delegate() throws InterruptedException {
-        for (NodeName gateway : ClusterJob.of("api-scaling", "").rank(gateways.reachable())) {
+        for (NodeName gateway : ClusterTask.of("api-scaling", "").rank(gateways.reachable())) {
             if (gateway.equals(gateways.local())) break;
             try {
                 if (peer(gateway).coordinate()) return true;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.ConditionTimer;
 import org.carrel.cluster.claim.Claimant;
-import org.carrel.cluster.claim.ClusterJob;
-import org.carrel.cluster.claim.JobClaim;
+import org.carrel.cluster.claim.ClusterTask;
+import org.carrel.cluster.claim.TaskClaim;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -48,7 +48,7 @@ final class RunCoordinator {
     private final Schedules schedules;
     private final RunCluster cluster;
     private final RunListener listener;
-    private final ClusterJob clusterJob;
+    private final ClusterTask clusterTask;
     private final Claimant claimant;
     private final ConditionTimer waiting;
     private final ConditionTimer notResponding;
@@ -67,8 +67,8 @@ final class RunCoordinator {
         this.cluster = cluster;
         this.listener = listener;
         // A gateway that still responds may have been downgraded, so its claim expires too.
-        clusterJob = ClusterJob.of("run", guid).withTurns(TURN).withTimeout(maxDuration());
-        claimant = new Claimant(clusterJob, cluster.local(), time);
+        clusterTask = ClusterTask.of("run", guid).withTurns(TURN).withTimeout(maxDuration());
+        claimant = new Claimant(clusterTask, cluster.local(), time);
         waiting = new ConditionTimer(time);
         notResponding = new ConditionTimer(time);
     }
@@ -109,7 +109,7 @@ final class RunCoordinator {
     }
 
     private void takeOverIfAbandoned(Run run) throws IOException {
-        JobClaim claim = JobClaim.heldBy(run.claim().gateway());
+        TaskClaim claim = TaskClaim.heldBy(run.claim().gateway());
         if (claimant.isMyTurn(cluster.gateways(), Optional.of(claim), run))
             update(run, run.claim().takenOverBy(cluster.local()));
     }
@@ -154,7 +154,7 @@ final class RunCoordinator {
     }
 
     private void place(PublishedApp app, Run run) throws IOException, InterruptedException {
-        List<NodeName> candidates = clusterJob.rank(cluster.builders()).stream()
+        List<NodeName> candidates = clusterTask.rank(cluster.builders()).stream()
                 .filter(node -> !refusals.containsKey(node))
                 .toList();
         Optional<NodeName> chosen = choose(candidates, executionId(run));

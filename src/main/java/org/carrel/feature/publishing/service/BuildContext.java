@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.carrel.domain.Digest;
 import org.carrel.domain.app.SecretValue;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 
 /// The inputs of one build. Any local user who knows a path from `files` can read the files at that path. Such paths
 /// must therefore not appear in logs or command-line arguments.

@@ -27,7 +27,7 @@ import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

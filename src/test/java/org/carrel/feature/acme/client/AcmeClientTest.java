@@ -21,7 +21,7 @@ import org.carrel.feature.acme.AcmeSettings;
 import org.carrel.feature.acme.CertificateAuthority;
 import org.carrel.feature.acme.CertificateAuthority.RenewalWindow;
 import org.carrel.feature.acme.CertificateAuthorityContract;
-import org.carrel.gateway.HttpChallenges;
+import org.carrel.gateway.context.HttpChallenges;
 import org.carrel.support.Needs;
 import org.carrel.support.Pebble;
 import org.carrel.support.tier.LongScenario;

@@ -30,7 +30,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.backup.service.HomeRestore.SetAside;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.launch.storage.StoredCopies;
 import org.carrel.support.AuthNode;

@@ -30,7 +30,7 @@ import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.ReplicaLocator;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.launch.storage.FileWorkers;
 import org.carrel.support.FakeNode;
 import org.carrel.support.FakeUsers;

@@ -42,7 +42,7 @@ import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
 import org.carrel.support.Await;

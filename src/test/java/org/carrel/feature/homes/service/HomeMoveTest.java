@@ -41,7 +41,7 @@ import org.carrel.feature.homes.model.MoveReason;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.feature.homes.service.HomeService.Move;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.host.Directories;
 import org.carrel.support.Await;
 import org.carrel.support.FakeNode;
 import org.carrel.support.Stores;

@@ -25,7 +25,7 @@ import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestContent;
 import org.junit.jupiter.api.BeforeEach;

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.archive.ArchiveStore;
-import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.ClusterTask;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.text.Message;
@@ -60,7 +60,7 @@ public final class ScheduleFixture {
         List<NodeName> names = IntStream.rangeClosed(1, count)
                 .mapToObj(it -> new NodeName("n" + it))
                 .toList();
-        machines = ClusterJob.of("run", GUID).rank(names).stream()
+        machines = ClusterTask.of("run", GUID).rank(names).stream()
                 .map(Machine::new)
                 .toList();
     }

@@ -48,7 +48,7 @@ import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.session.StartResult;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestJoins;

@@ -65,7 +65,7 @@ import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Requirements;
 import org.carrel.session.StartResult;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.carrel.support.Await;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;

@@ -69,7 +69,7 @@ import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.session.StartResult;
-import org.carrel.session.agent.BackgroundQueue;
+import org.carrel.session.agent.background.BackgroundQueue;
 import org.carrel.support.Await;
 import org.carrel.support.TarGz;
 import org.junit.jupiter.api.AfterEach;

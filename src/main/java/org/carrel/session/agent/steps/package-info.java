@@ -1,0 +1,2 @@
+/// The steps of a launch, and the interface through which features add their own. Start with `LaunchStep`.
+package org.carrel.session.agent.steps;
