@@ -17,8 +17,8 @@ import org.carrel.session.SessionExtras;
 import org.carrel.session.agent.Agent;
 import org.carrel.session.agent.PageErrorMonitor;
 import org.carrel.session.agent.steps.LaunchExtensions;
-import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.session.agent.steps.NamedUsers;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.session.agent.steps.UserNamesStep;
 import org.carrel.session.agent.stop.SessionLogArchive;
 import org.carrel.session.history.SessionAuditor;
@@ -50,7 +50,7 @@ public final class SessionServices {
         // The lookup needs the cluster, which opens after the agent.
         Authors authors =
                 user -> node.extensions.find(Authors.class).orElse(Authors.NONE).of(user);
-        node.extensions.provide(LaunchStep.class, new UserNamesStep(node.extensions.all(NamedUsers.class)));
+        node.extensions.provide(StartupStep.class, new UserNamesStep(node.extensions.all(NamedUsers.class)));
         openedAt = time.instant();
         agent = closer.add(Agent.open(
                 settingsMapping.agent(node.apps.processLauncher),
@@ -59,7 +59,7 @@ public final class SessionServices {
                 node.apps.kinds.kinds(),
                 time,
                 new LaunchExtensions(
-                        node.users.tokenProviders.addTo(extras), authors, node.extensions.all(LaunchStep.class)),
+                        node.users.tokenProviders.addTo(extras), authors, node.extensions.all(StartupStep.class)),
                 node.users.statuses,
                 node.apps.background));
         node.apps.sources.enableCleanup(agent::appDirectoriesInUse);

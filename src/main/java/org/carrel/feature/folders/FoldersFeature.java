@@ -23,8 +23,8 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.session.agent.Agent;
-import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.session.agent.steps.NamedUsers;
+import org.carrel.session.agent.steps.StartupStep;
 
 /// Gives the members of a group shared folders in their sessions (docs/adr/0069).
 public final class FoldersFeature implements Feature {
@@ -59,7 +59,7 @@ public final class FoldersFeature implements Feature {
         MemberFolders members = new MemberFolders(node, settings, grants, writable, monitor);
         ReadOnlyCopies copies = new ReadOnlyCopies(
                 contents, archives, node.apps.processLauncher::prepareFolder, monitor.storesFolders());
-        node.extensions.provide(LaunchStep.class, members);
+        node.extensions.provide(StartupStep.class, members);
         node.extensions.provide(NamedUsers.class, members);
         node.extensions.provide(GroupFolders.class, members);
         node.extensions.provide(AlertSource.class, members);

@@ -27,14 +27,14 @@ import org.carrel.launch.LaunchSpec;
 import org.carrel.server.NodeContext;
 import org.carrel.session.LaunchObserver;
 import org.carrel.session.agent.steps.Launch;
-import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.session.agent.steps.NamedUsers;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.session.kind.BundledFiles;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Gives users the folders of their groups, in sessions and in *My files*. A folder that is unavailable does not
 /// prevent the start of a session.
-final class MemberFolders implements LaunchStep, NamedUsers, GroupFolders, AlertSource {
+final class MemberFolders implements StartupStep, NamedUsers, GroupFolders, AlertSource {
     private static final String SCRIPT = "link-folders.sh";
 
     private final FolderProblems problems = new FolderProblems(FolderProblems.MISSING);

@@ -98,7 +98,7 @@ import org.carrel.session.access.PathModeRule;
 import org.carrel.session.access.PredecessorConnections;
 import org.carrel.session.access.PublishedApis;
 import org.carrel.session.agent.Agent;
-import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.web.page.Tab;
 import org.carrel.web.rest.Publishers;
 
@@ -209,7 +209,7 @@ final class PublishingStartup implements Feature.Startup {
         store.onChange(keys::requestReview);
         ContentEnvironment environment =
                 new ContentEnvironment(store, catalog, items, keys, schedules::zoneOf, node.localUrl);
-        node.extensions.provide(LaunchStep.class, new PublishedVariablesStep(environment));
+        node.extensions.provide(StartupStep.class, new PublishedVariablesStep(environment));
         node.extensions.provide(
                 Identities.class,
                 new ContentKeyIdentities(node.users.auth.identities(), records, store, items, InstantSource.system()));

@@ -3,10 +3,10 @@ package org.carrel.feature.quotas;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.LaunchObserver;
 import org.carrel.session.agent.steps.Launch;
-import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.StartupStep;
 
 /// Records the quota baseline of a user's home before a session can write to it.
-record DiskQuotaStep(LaunchObserver quotas) implements LaunchStep {
+record DiskQuotaStep(LaunchObserver quotas) implements StartupStep {
     @Override
     public Stage stage() {
         return Stage.DISK_QUOTA;

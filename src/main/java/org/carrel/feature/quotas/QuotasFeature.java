@@ -60,7 +60,7 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.UserServices;
 import org.carrel.session.LaunchObserver;
-import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;
 import org.carrel.web.page.Tab;
@@ -103,7 +103,7 @@ public final class QuotasFeature implements Feature {
             baselines.beforeLaunch(session, owner);
         };
         node.extensions.provide(LaunchObserver.class, observer);
-        node.extensions.provide(LaunchStep.class, new DiskQuotaStep(observer));
+        node.extensions.provide(StartupStep.class, new DiskQuotaStep(observer));
         node.extensions.provide(Banners.Personal.class, new DiskBanners(use, node.time));
         node.extensions.provide(
                 RightsByName.class, name -> limits(node).byUser().containsKey(name));

@@ -7,11 +7,11 @@ import org.carrel.domain.app.SecretValue;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.PrivateEnvironment;
 import org.carrel.session.agent.steps.Launch;
-import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Gives a session that runs as its owner the secrets that the owner has stored (ADR 124).
-record SecretsStep(SecretStore store) implements LaunchStep {
+record SecretsStep(SecretStore store) implements StartupStep {
     @Override
     public Stage stage() {
         return Stage.SECRETS;

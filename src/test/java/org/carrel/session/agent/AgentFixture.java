@@ -49,7 +49,7 @@ import org.carrel.session.agent.background.BackgroundQueue;
 import org.carrel.session.agent.state.AgentContext;
 import org.carrel.session.agent.state.AgentSettings;
 import org.carrel.session.agent.steps.LaunchExtensions;
-import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.support.FakeUsers;
 
 /// Provides a fake machine and a catalog of fake apps, on which tests open one agent at a time. The clock follows real
@@ -77,7 +77,7 @@ public final class AgentFixture implements AutoCloseable {
     IdlePolicy idle = IdlePolicy.DEFAULT;
     GroupRules rules = GroupRules.NONE;
     SessionExtras extras = SessionExtras.NONE;
-    List<LaunchStep> steps = List.of();
+    List<StartupStep> steps = List.of();
     Launcher launcher;
 
     public AgentFixture(Path root) throws IOException {

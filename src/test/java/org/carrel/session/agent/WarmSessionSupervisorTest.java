@@ -50,7 +50,7 @@ import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.session.StartResult;
 import org.carrel.session.agent.state.AgentContext;
 import org.carrel.session.agent.steps.Launch;
-import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.session.kind.KindDriver.Site;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -137,7 +137,7 @@ class WarmSessionSupervisorTest {
     @Test
     void a_warm_session_gets_no_personal_secrets_even_when_it_is_claimed() throws Exception {
         Set<SessionId> receivers = ConcurrentHashMap.newKeySet();
-        bench.steps = List.of(new LaunchStep() {
+        bench.steps = List.of(new StartupStep() {
             @Override
             public Stage stage() {
                 return Stage.SECRETS;

@@ -10,11 +10,11 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.PrivateEnvironment;
 import org.carrel.session.agent.steps.Launch;
-import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Gives the session of a published app its private variables and its content key.
-public record PublishedVariablesStep(ContentEnvironment environment) implements LaunchStep {
+public record PublishedVariablesStep(ContentEnvironment environment) implements StartupStep {
     @Override
     public Stage stage() {
         return Stage.SECRETS;

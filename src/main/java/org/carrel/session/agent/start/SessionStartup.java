@@ -40,8 +40,8 @@ import org.carrel.session.agent.state.LaunchSettingsFile;
 import org.carrel.session.agent.state.SessionRuntime;
 import org.carrel.session.agent.steps.Launch;
 import org.carrel.session.agent.steps.LaunchExtensions;
-import org.carrel.session.agent.steps.LaunchStep;
 import org.carrel.session.agent.steps.SlowFileWaiter;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.session.agent.storage.LastUseFile;
 import org.carrel.session.agent.storage.SessionRecord;
 import org.carrel.session.agent.warm.ForkParentSupervisor;
@@ -53,7 +53,7 @@ import org.carrel.session.kind.WorkingCopy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Launches a session that has left the queue, with the help of the [LaunchStep]s. The methods block, and each call
+/// Launches a session that has left the queue, with the help of the [StartupStep]s. The methods block, and each call
 /// runs on its own virtual thread.
 public final class SessionStartup {
     private static final Logger log = LoggerFactory.getLogger(SessionStartup.class);
@@ -71,7 +71,7 @@ public final class SessionStartup {
 
     private final ForkParentSupervisor parentSupervisor;
     private final SlowFileWaiter files;
-    private final List<LaunchStep> steps;
+    private final List<StartupStep> steps;
     private final AgentContext.Failpoint failpoint;
 
     public SessionStartup(
@@ -128,7 +128,7 @@ public final class SessionStartup {
     private void runSteps(Launch launch) throws LaunchException, IOException, InterruptedException {
         Session session = launch.session();
         App app = launch.app();
-        for (LaunchStep step : steps) step.prepare(launch);
+        for (StartupStep step : steps) step.prepare(launch);
 
         var type = session.purpose().servesApp() ? launch.driver().endpointType(app) : Launcher.EndpointType.SOCKET;
         Launcher.Location location = launch.launcher().locate(session.id(), app, type);
@@ -150,13 +150,13 @@ public final class SessionStartup {
                     Purpose.Replica _,
                     Purpose.ApiProcess _ -> planApp(launch.driver(), session, app, site);
         };
-        for (LaunchStep step : steps) plan = step.plan(launch, site, plan);
+        for (StartupStep step : steps) plan = step.plan(launch, site, plan);
 
         var connection = new SessionRecord.Connection(
                 location.nodeEndpoint(), site.secret(), plan.inject(), plan.probe(), signOn);
         SessionRuntime runtime = recordIntent(launch, connection);
         LaunchSpec spec = initialSpec(launch, site, signOn, plan);
-        for (LaunchStep step : steps) spec = step.complete(launch, site, spec);
+        for (StartupStep step : steps) spec = step.complete(launch, site, spec);
         start(launch.launcher(), spec, runtime);
     }
 

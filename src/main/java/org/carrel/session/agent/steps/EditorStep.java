@@ -9,7 +9,7 @@ import org.carrel.session.kind.KindDriver.Site;
 import org.carrel.session.kind.SafeStart;
 
 /// Gives an editor its user's shell and Git identity, and a safe start if the normal start fails.
-record EditorStep(Authors authors) implements LaunchStep {
+record EditorStep(Authors authors) implements StartupStep {
     @Override
     public Stage stage() {
         return Stage.EDITOR;

@@ -6,7 +6,7 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.UserHomes;
 
 /// Waits for the home of a session that keeps files.
-record HomeStep(SlowFileWaiter files) implements LaunchStep {
+record HomeStep(SlowFileWaiter files) implements StartupStep {
     @Override
     public Stage stage() {
         return Stage.HOME;

@@ -13,7 +13,7 @@ import org.carrel.launch.Launcher;
 import org.carrel.launch.UserHomes;
 import org.carrel.session.kind.KindDriver;
 
-/// A session that is being launched, as a [LaunchStep] sees it.
+/// A session that is being launched, as a [StartupStep] sees it.
 /// @param app the app with the selected options applied
 public record Launch(Session session, App app, KindDriver driver, Launcher launcher, SecretsRecorder secrets) {
     /// Records that a session has its owner's secrets, which limits who may join it and read its log.

@@ -11,7 +11,7 @@ import org.carrel.session.agent.state.AgentContext;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Adapts the app's limits to the session's purpose and to this node's memory cap.
-record LimitsStep(AgentContext agentContext) implements LaunchStep {
+record LimitsStep(AgentContext agentContext) implements StartupStep {
     @Override
     public Stage stage() {
         return Stage.LIMITS;

@@ -5,7 +5,7 @@ import org.carrel.session.kind.KindDriver.Site;
 import org.carrel.session.kind.SessionPackages;
 
 /// Gives a session the packages of its user and of its app's environment.
-record PackagesStep() implements LaunchStep {
+record PackagesStep() implements StartupStep {
     @Override
     public Stage stage() {
         return Stage.PACKAGES;

@@ -8,7 +8,7 @@ import org.carrel.launch.NamedUsersFile;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Gives other users a name inside a user's session on this machine (docs/adr/0152).
-public record UserNamesStep(List<NamedUsers> sources) implements LaunchStep {
+public record UserNamesStep(List<NamedUsers> sources) implements StartupStep {
     @Override
     public Stage stage() {
         return Stage.USER_NAMES;

@@ -10,7 +10,7 @@ import org.carrel.session.SessionExtras.Pieces;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Adds the variables and labels that the app's own settings do not contain.
-public record VariablesStep(SessionExtras extras, GpuVariables gpus) implements LaunchStep {
+public record VariablesStep(SessionExtras extras, GpuVariables gpus) implements StartupStep {
     /// The name of the access token file in the session's directory.
     public static final String ACCESS_TOKEN = "access-token";
 

@@ -11,7 +11,7 @@ import org.carrel.session.kind.KindDriver.Site;
 ///
 /// A launch has three rounds. Each round calls one of the methods below on all steps, in the order of their stages.
 /// A method may block, and an exception fails the launch.
-public interface LaunchStep {
+public interface StartupStep {
     /// A later step wraps the command of the earlier steps, so its script runs before theirs.
     enum Stage {
         HOME,

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.session.agent.steps.Launch;
-import org.carrel.session.agent.steps.LaunchStep;
+import org.carrel.session.agent.steps.StartupStep;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Site;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LaunchStepsTest {
-    private record Recorder(Stage stage, List<String> calls) implements LaunchStep {
+class StartupStepsTest {
+    private record Recorder(Stage stage, List<String> calls) implements StartupStep {
         @Override
         public void prepare(Launch launch) {
             calls.add("prepare " + stage);
@@ -38,7 +38,7 @@ class LaunchStepsTest {
         List<String> calls = new CopyOnWriteArrayList<>();
         try (AgentFixture bench = new AgentFixture(root).app("desk", "answers")) {
             bench.steps = List.of(
-                    new Recorder(LaunchStep.Stage.SECRETS, calls), new Recorder(LaunchStep.Stage.FOLDERS, calls));
+                    new Recorder(StartupStep.Stage.SECRETS, calls), new Recorder(StartupStep.Stage.FOLDERS, calls));
             try (Agent agent = bench.open()) {
                 bench.startAndAwaitReady(agent, "ada", "desk");
             }
