@@ -91,6 +91,7 @@ class FullNodeTest {
         for (String id : sessions)
             assertThat(carrel.raw("ada", id, "GET", "/", "")).isEqualTo("ok");
         assertThat(logs.subList(1, 6)).allMatch(it -> it.contains("Waiting for memory"));
+        assertThat(carrel.json(logs.get(1)).path("waiting").asText()).contains("Waiting for memory");
         assertThat(charged)
                 .as("the charge of the resumed run")
                 .isBetween(SCRIPT_MEGABYTES * 800_000L, SCRIPT_MEGABYTES * 2_000_000L);

@@ -547,6 +547,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                         new HungFileAlerts(agentContext),
                         new MemoryAlerts(agentContext, viewPublisher, appCatalog),
                         sessionMonitor.meter(),
+                        background,
                         agentContext.disk())
                 .flatMap(all -> all.activeAlerts().stream())
                 .toList();

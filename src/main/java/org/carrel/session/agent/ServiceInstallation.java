@@ -124,7 +124,7 @@ final class ServiceInstallation {
         } catch (ChildTimeoutException late) {
             failure = Optional.of(late.getMessage() + lastLine());
         } catch (CancellationException stopped) {
-            failure = Optional.of(BackgroundQueue.shortage().text());
+            failure = Optional.of(turn.reportShortage().text());
         } catch (IOException broken) {
             failure = Optional.of("could not run the install command: " + broken.getMessage());
         } catch (InterruptedException stop) {

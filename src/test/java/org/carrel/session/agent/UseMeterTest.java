@@ -110,7 +110,8 @@ class UseMeterTest {
         Await.until("it waits", () -> install.outputSince(0).lines().contains(BackgroundQueue.waitingLine()));
         other.close();
         Await.until("it ends", install::isFinished);
-        assertThat(install.failure()).contains(BackgroundQueue.shortage().text());
+        assertThat(install.failure().orElseThrow()).contains("too little free memory");
+        assertThat(agent.alerts().activeAlerts()).anyMatch(it -> it.key().equals("memory.background"));
     }
 
     @Test

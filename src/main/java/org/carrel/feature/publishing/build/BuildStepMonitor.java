@@ -18,7 +18,6 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Renderer;
 import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
 import org.carrel.launch.Launcher.WorkloadStatus;
-import org.carrel.session.agent.background.BackgroundQueue;
 
 /// Monitors one build step until it ends, and copies the step's output to the build log. The step is untrusted, so this
 /// class enforces the limits that the kernel does not.
@@ -88,7 +87,7 @@ final class BuildStepMonitor {
         if (status == 0) return;
         if (status == FILE_TOO_LARGE || outputMatches(DISK)) throw limitExceeded("the disk space limit", "size");
         if (status == KILLED || outputMatches(MEMORY))
-            throw context.turn().isLimitLowered() ? shortage() : memoryLimitExceeded();
+            throw context.turn().isLimitBelow(rules.builds().memoryBytes()) ? shortage() : memoryLimitExceeded();
         throw new StepFailure(description + " failed: " + BuildDiagnosis.of(List.copyOf(last)));
     }
 
@@ -118,8 +117,8 @@ final class BuildStepMonitor {
         return last.stream().anyMatch(pattern.asPredicate());
     }
 
-    private static PublishRefusal shortage() {
-        return new PublishRefusal(503, BackgroundQueue.shortage());
+    private PublishRefusal shortage() {
+        return new PublishRefusal(503, context.turn().reportShortage());
     }
 
     private PublishRefusal memoryLimitExceeded() {

@@ -2,8 +2,10 @@ package org.carrel.feature.publishing.cli;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.carrel.api.ApiClient;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
@@ -44,16 +46,33 @@ final class RunSubcommand extends AppSubcommand<RunInfo> {
         RunInfo run =
                 parameters.areGiven() ? startCustom(client, path(app)) : client.post(runs, Map.of(), RunInfo.class);
         if (noWait) return run;
-        RunDetails details;
-        do {
-            Thread.sleep(POLL_INTERVAL);
-            details = client.get(runs + "/" + run.id(), RunDetails.class);
-        } while (details.run().finished() == null);
+        RunDetails details = awaitEnd(client, runs, run.id());
         details.lines().stream().map(Formatting::clean).forEach(environment().err()::println);
         run = details.run();
         if (run.error() != null)
             throw new CommandException(ExitCode.FAILED, Formatting.clean(failureMessage(run.error())));
         return run;
+    }
+
+    private RunDetails awaitEnd(ApiClient client, String runs, String id) throws IOException, InterruptedException {
+        Set<String> shown = new HashSet<>();
+        RunDetails details;
+        try {
+            do {
+                Thread.sleep(POLL_INTERVAL);
+                details = client.get(runs + "/" + id, RunDetails.class);
+                if (details.waiting() instanceof String reason && shown.add(reason))
+                    environment().err().println(Formatting.clean(reason));
+            } while (details.run().finished() == null);
+        } catch (IOException lost) {
+            environment()
+                    .err()
+                    .println("Run " + id
+                            + " may still be in progress. Before you start another run, check: carrel published runs "
+                            + name);
+            throw lost;
+        }
+        return details;
     }
 
     static String failureMessage(String error) {

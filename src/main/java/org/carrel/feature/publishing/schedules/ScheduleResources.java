@@ -193,7 +193,10 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
         List<String> lines = result.isPresent()
                 ? cluster.readLog(result.get())
                 : status.map(RunExecutor.Status::lines).orElse(List.of());
-        return ApiCall.json(200, new RunDetails(RunInfo.of(app, run), lines));
+        boolean isQueued =
+                status.filter(it -> it.phase() == RunExecutor.Phase.QUEUED).isPresent();
+        String waiting = isQueued && !lines.isEmpty() ? lines.getLast() : null;
+        return ApiCall.json(200, new RunDetails(RunInfo.of(app, run), lines, waiting));
     }
 
     /// @return empty if the execution has not started, or if its node is not responding

@@ -235,13 +235,13 @@ final class SourceFetcher {
                 return Optional.of(activity + " timed out after " + timeout.toMinutes() + " min; last output: "
                         + lastOutputLine(errand));
             if (turn.isPresent() && turn.get().mustStop(errand))
-                return Optional.of(BackgroundQueue.shortage().text());
+                return Optional.of(turn.orElseThrow().reportShortage().text());
             output.accept(lastOutputLine(errand));
             Thread.sleep(POLL_INTERVAL);
         }
         if (errand.status().equals(new WorkloadStatus.Exited(KILLED))
-                && turn.filter(Turn::isLimitLowered).isPresent())
-            return Optional.of(BackgroundQueue.shortage().text());
+                && turn.filter(it -> it.isLimitBelow(MAX_MEMORY_BYTES)).isPresent())
+            return Optional.of(turn.orElseThrow().reportShortage().text());
         return errand.status() instanceof WorkloadStatus.Exited(var status) && status == 0
                 ? Optional.empty()
                 : Optional.of(sanitize(reason(lines(errand))));
