@@ -133,7 +133,7 @@ class AssignmentScenarioTest {
     /// @return the students' password links by user name
     static Map<String, String> importClass(Page page, RunningCarrel gateway, String app, int students) {
         PortalSignInSteps.signIn(page, gateway, "ada");
-        page.getByText("Courses").press("Enter");
+        page.locator("a.tab").getByText("Courses").press("Enter");
         press(page, "Schedule a course");
         page.fill("#course-title", "Statistics");
         page.fill("[name=people]", Integer.toString(students));

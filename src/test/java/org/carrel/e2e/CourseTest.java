@@ -67,7 +67,7 @@ class CourseTest {
         page.fill("input[name=user]", "ada");
         page.fill("input[name=password]", RunningCarrel.PASSWORD);
         page.keyboard().press("Enter");
-        page.getByText("Courses").press("Enter");
+        page.locator("a.tab").getByText("Courses").press("Enter");
     }
 
     @AfterEach

@@ -99,7 +99,7 @@ class DiskQuotaTest {
     private void checkAdministratorsView() throws Exception {
         Page page = signIn("admin");
         page.navigate(carrel.portal() + "/admin");
-        page.getByText("Disk use").press("Enter");
+        page.locator("nav").getByText("Disk use").press("Enter");
         page.getByText("Measure now").press("Enter");
         page.waitForCondition(() -> page.getByText("Never").count() == 0);
         assertThat(page.locator("tbody tr").first().innerText()).contains("ada", "Full");

@@ -81,7 +81,7 @@ class LecturerScenarioTest {
 
     private static List<String> importClass(Page page, RunningCarrel carrel) throws IOException {
         PortalSignInSteps.signIn(page, carrel, "ada");
-        page.getByText("Courses").press("Enter");
+        page.locator("a.tab").getByText("Courses").press("Enter");
         press(page, "Schedule a course");
         page.fill("#course-title", "Statistics");
         page.fill("[name=people]", "5");

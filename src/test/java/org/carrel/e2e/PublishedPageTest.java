@@ -86,7 +86,7 @@ class PublishedPageTest {
     }
 
     private void upload() throws IOException {
-        ada.getByText("Published apps").press("Enter");
+        ada.locator("a.tab").getByText("Published apps").press("Enter");
         assertThat(ada.locator(".clients")).containsText(carrel.portal() + "/__api__");
         assertUsable(ada, "empty");
         press(ada, "Upload an app");

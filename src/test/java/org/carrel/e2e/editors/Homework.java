@@ -232,7 +232,7 @@ final class Homework {
             page.keyboard().press("Enter");
             page.getByText("admin, " + COURSE + " (course)").waitFor();
             assertUsable(page, "users");
-            page.getByText("Disk use").press("Enter");
+            page.locator("nav").getByText("Disk use").press("Enter");
             page.selectOption("main select", COURSE + " (course)");
             assertUsable(page, "disk");
         });
