@@ -50,6 +50,13 @@ class MixedParametersTest {
             assertThat(CustomRuns.post(atOld, guid + "/custom-runs", Map.of("parameters", NORTH))
                             .statusCode())
                     .isEqualTo(404);
+            // Version 0.10.0 takes over a run at once if it has no report from the run's gateway yet.
+            ThreeMachines.awaitLong(
+                    "the old node knows both gateways",
+                    () -> old.get("admin", "/api/v1/nodes").findValues("roles").stream()
+                                    .filter(roles -> roles.toString().contains("gateway"))
+                                    .count()
+                            == 2);
             RunDetails done = CustomRuns.await(current, guid, CustomRuns.start(owner, guid, NORTH));
             assertThat(done.lines()).contains("north");
             assertThat(done.run().parameters()).isEqualTo(NORTH);
