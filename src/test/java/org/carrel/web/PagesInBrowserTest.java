@@ -832,7 +832,7 @@ class PagesInBrowserTest {
     @ValueSource(strings = {"jupyter", "rstudio", "vscode"})
     void typing_in_an_editor_reveals_a_lost_connection_that_the_event_stream_has_not_noticed(String kind) {
         openEditor(kind);
-        refuseToolbarRequests(502);
+        portal.toolbarRefusal = 502;
         page.keyboard().press("x");
         assertThat(page.locator(".line")).hasText("Changes are not being saved · Reconnecting…");
 
@@ -841,14 +841,14 @@ class PagesInBrowserTest {
         assertThat(page.locator("carrel-bar .bar")).containsText("Renamed");
         assertThat(page.locator(".line")).hasText("Changes are not being saved · Reconnecting…");
 
-        page.unrouteAll();
+        portal.toolbarRefusal = 0;
         page.getByText("Connected again. Save your work").waitFor();
     }
 
     @Test
     void a_signed_out_editor_offers_a_sign_in_that_loads_no_second_editor() {
         openEditor("rstudio");
-        refuseToolbarRequests(401);
+        portal.toolbarRefusal = 401;
         page.keyboard().press("x");
         assertThat(page.locator("#unsaved")).containsText("Keep this tab open");
         assertThat(page.locator("[data-act=sign-in]")).hasAttribute("href", portal.url(SESSION) + "?carrel-signed-in");
@@ -882,14 +882,7 @@ class PagesInBrowserTest {
         await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
     }
 
-    /// The status is in a header, because the browser would log a real error status.
-    private void refuseToolbarRequests(int status) {
-        page.route(
-                Pattern.compile("/\\.carrel/(input|state)$"),
-                asked -> asked.fulfill(new Route.FulfillOptions()
-                        .setHeaders(Map.of("X-Carrel-Status", Integer.toString(status)))
-                        .setBody("{}")));
-    }
+    
 
     @Test
     void the_toolbar_reports_a_withdrawn_version_and_covers_the_page_while_its_node_is_down() throws IOException {
@@ -986,7 +979,6 @@ class PagesInBrowserTest {
 
     @Test
     void stopping_several_sessions_takes_one_request_and_reports_the_row_that_failed() {
-        open("/admin");
         List<String> requests = new ArrayList<>();
         page.route("**/api/v1/batch", route -> {
             String body = route.request().postData();
@@ -999,6 +991,7 @@ class PagesInBrowserTest {
             }
             route.fulfill(new Route.FulfillOptions().setBody(events.toString()));
         });
+        open("/admin");
         page.getByLabel("Select this page").first().check();
         Tables.actOnSelected(page, "Stop");
         page.fill("#stop-reason", "Repair");
@@ -1009,9 +1002,9 @@ class PagesInBrowserTest {
 
     @Test
     void an_interrupted_action_on_several_rows_says_that_more_rows_may_be_done() {
-        open("/admin");
         String event = "event: row\ndata: " + Json.text(new BatchRow(0, 200, Map.of(), "{}")) + "\n\n";
         page.route("**/api/v1/batch", route -> route.fulfill(new Route.FulfillOptions().setBody(event)));
+        open("/admin");
         page.getByLabel("Select this page").first().check();
         Tables.actOnSelected(page, "Stop");
         page.fill("#stop-reason", "Repair");
@@ -1022,8 +1015,8 @@ class PagesInBrowserTest {
     /// The status 204 leaves the page open, as a response that has not arrived does.
     @Test
     void a_sign_in_that_takes_long_says_that_it_is_waiting() {
-        page.navigate(portal.url("/sign-in"));
         page.route("**/sign-in", route -> route.fulfill(new Route.FulfillOptions().setStatus(204)));
+        page.navigate(portal.url("/sign-in"));
         page.fill("[name=user]", "ada");
         page.fill("[name=password]", "secret");
         page.keyboard().press("Enter");

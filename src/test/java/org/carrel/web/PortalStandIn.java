@@ -59,6 +59,8 @@ final class PortalStandIn implements AutoCloseable {
     volatile boolean hasEngines;
     /// Whether API reads fail with 401.
     volatile boolean signedOut;
+    /// The status with which the toolbar's requests fail, or 0.
+    volatile int toolbarRefusal;
     /// The first path segment below `/api/v1/` of each completed request.
     final List<String> answered = new CopyOnWriteArrayList<>();
     /// Whether several event streams can be multiplexed into one.
@@ -91,7 +93,12 @@ final class PortalStandIn implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             String path = exchange.getRequestURI().getPath();
-            if (!exchange.getRequestMethod().equals("GET")) unsafe(exchange, path);
+            int refusal = toolbarRefusal;
+            if (refusal != 0 && path.matches(".*/\\.carrel/(input|state)")) {
+                // The status is in a header, because the browser would log a real error status.
+                exchange.getResponseHeaders().set("X-Carrel-Status", Integer.toString(refusal));
+                send(exchange, 200, "application/json", "{}");
+            } else if (!exchange.getRequestMethod().equals("GET")) unsafe(exchange, path);
             else if (path.startsWith("/web/")) file(exchange, path.substring("/web/".length()));
             else if (path.equals("/favicon.ico")) file(exchange, "favicon.svg");
             else if (path.equals("/.carrel/events") && !multiplexes) send(exchange, 404, "text/plain", "no such page");
