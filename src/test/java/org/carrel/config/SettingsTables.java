@@ -1,6 +1,6 @@
 package org.carrel.config;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.support.ReferencePage.code;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,36 +9,39 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingScope;
-import org.carrel.base.yaml.ValueType;
+import org.carrel.base.yaml.ValueType.Form;
 import org.carrel.domain.Defaults;
+import org.carrel.support.ReferencePage;
 
-/// Generates the guide's tables of settings from the declarations. A page chooses the keys of a table, and their order,
-/// in the first column. The heading of that column says which section the keys belong to.
+/// Generates `docs/guide/settings.md` from the declarations. Each top-level section has its key as its heading.
 final class SettingsTables {
-    private static final Pattern TABLE = Pattern.compile("(?m)(^\\|.*\n)+");
-    private static final String APP = "apps.NAME.";
-    private static final String OPTION = APP + "choices.NAME.options.NAME.";
-    private static final String PROVIDER = "sign-in.providers.NAME.";
+    private static final String INTRODUCTION = """
+        This page lists every key of `carrel.yaml`. For the file's location and format, see [Configure Carrel](config.md).
+
+        A dotted name stands for nested keys, so `node.name` is written as `node: {name: n1}`. `NAME` stands for a name that you choose.
+        The last sections list the [settings that need no reload](#settings-that-need-no-reload), the [scopes in a cluster](#scopes) and the [changed defaults](#changed-defaults).
+        """;
 
     private final Map<String, Setting<?>> declared = new LinkedHashMap<>();
     private final List<String> documented = new ArrayList<>();
+    private final ReferencePage page = new ReferencePage("Settings reference");
 
     SettingsTables(Setting<?> topLevel) {
         collect("", topLevel);
-    }
-
-    private void collect(String prefix, Setting<?> section) {
-        for (Setting<?> key : section.children()) {
-            declared.put(prefix + key, key);
-            collect(prefix + key + (key.type().form() == ValueType.Form.NAMED_SECTIONS ? ".NAME." : "."), key);
-        }
+        List<String> keys = topLevel.children().stream().map(Setting::key).toList();
+        List<String> sections = keys.stream().filter(this::hasKeys).sorted().toList();
+        page.add(INTRODUCTION);
+        page.addIndex(Stream.concat(Stream.of("general"), sections.stream()).toList());
+        page.add("## General");
+        addKeys(keys.stream().filter(key -> !hasKeys(key)).toList());
+        sections.forEach(this::addSection);
+        addSummaries();
     }
 
     /// Returns all settings by path. `NAME` stands for a name that the administrator chooses.
@@ -51,98 +54,96 @@ final class SettingsTables {
         return documented;
     }
 
-    /// Returns the text of a page with current tables.
-    String update(String pageName, String text) {
-        return TABLE.matcher(text)
-                .replaceAll(table -> Matcher.quoteReplacement(
-                        table(table.group().lines().toList()).replace("](" + pageName + "#", "](#")));
+    ReferencePage page() {
+        return page;
     }
 
-    private String table(List<String> lines) {
-        List<String> headings = cells(lines.getFirst());
-        Stream<String> written = lines.stream().skip(2);
-        Stream<String> rows = switch (headings.getFirst()) {
-            case "Scope of a setting" ->
-                Stream.of(
-                        row("Local", withScope(SettingScope.LOCAL)),
-                        row("Gateways only", withScope(SettingScope.GATEWAYS)),
-                        row("All nodes", withScope(SettingScope.SHARED)));
-            case "Settings that need no reload" -> Stream.of(row(list(Setting::isLive)));
-            case "Setting with a changed default" ->
-                paths(Setting::hasChangedDefault).map(path -> row("`" + path + "`", defaultsOf(path)));
-            case String heading
-            when heading.startsWith("key") ->
-                written.map(line -> keyRow(headings, cells(line).getFirst()));
-            default -> written;
-        };
-        return Stream.concat(lines.stream().limit(2), rows).collect(Collectors.joining("\n", "", "\n"));
+    private void collect(String prefix, Setting<?> section) {
+        for (Setting<?> key : section.children()) {
+            declared.put(prefix + key, key);
+            collect(prefixBelow(prefix + key), key);
+        }
     }
 
-    private String keyRow(List<String> headings, String keys) {
-        List<String> paths = prefixes(headings.getFirst()).stream()
-                .flatMap(prefix -> Stream.of(keys.replace("`", "").split(", ")).map(prefix::concat))
-                .toList();
-        assertThat(paths)
-                .as("undeclared keys in a table")
-                .filteredOn(path -> !declared.containsKey(path))
-                .isEmpty();
+    private void addSection(String path) {
+        Setting<?> section = setting(path);
+        String heading = section.type().form() == Form.VARIANT ? "kind: " + section.key() : asWritten(path);
+        page.add((path.contains(".") ? "### " : "## ") + code(heading));
+        page.add(section.help()
+                + section.defaultDescription()
+                        .map(it -> " Default: " + it + ".")
+                        .orElse(""));
+        List<String> keys =
+                section.children().stream().map(key -> prefixBelow(path) + key).toList();
+        addKeys(keys.stream().filter(key -> !hasKeys(key)).toList());
+        keys.stream().filter(this::hasKeys).forEach(this::addSection);
+    }
+
+    private void addKeys(List<String> paths) {
         documented.addAll(paths);
-        List<Setting<?>> settings =
-                paths.stream().<Setting<?>>map(declared::get).toList();
-        return row(
-                keys,
-                headings.stream().skip(1).map(column -> cell(column, settings)).collect(Collectors.joining(" | ")));
+        page.addTable(List.of("Key", "Default", "Meaning"), paths.stream().map(this::keyRow));
     }
 
-    private static String cell(String column, List<Setting<?>> settings) {
-        List<String> texts = settings.stream()
-                .map(setting -> switch (column) {
-                    case "default" -> setting.defaultDescription().orElse("none");
-                    case "range" -> setting.type().range();
-                    case "meaning for an app" -> settings.getFirst().help();
-                    case "meaning for a group" -> settings.getLast().help();
-                    default -> setting.help();
-                })
-                .distinct()
-                .toList();
-        assertThat(texts)
-                .as("the %s of %s, which share a row", column, settings)
-                .hasSize(1);
-        return texts.getFirst();
+    private List<String> keyRow(String path) {
+        Setting<?> key = setting(path);
+        String range = key.type().range();
+        String meaning = key.help().contains(range) ? key.help() : key.help() + " Range: " + range + ".";
+        return List.of(code(asWritten(path)), key.defaultDescription().orElse("none"), meaning);
     }
 
-    private static List<String> prefixes(String heading) {
-        return switch (heading) {
-            case "key" -> List.of("");
-            case "key of an app" -> List.of(APP);
-            case "key of an app or a group" -> List.of(APP, "groups.NAME.");
-            case "key of a pool" -> List.of("pools.NAME.");
-            case "key of a notice" -> List.of("notices.NAME.");
-            case "key of a choice" -> List.of(APP + "choices.NAME.");
-            case "key of an option" -> List.of(OPTION);
-            case "key of a provider" -> List.of(PROVIDER);
-            case "key for OpenID Connect" -> List.of(PROVIDER + "oidc.");
-            case "key for LDAP" -> List.of(PROVIDER + "ldap.");
-            case "key for PAM" -> List.of(PROVIDER + "pam.");
-            case "key for a proxy" -> List.of(PROVIDER + "header.");
-            case "key in `calendar`" -> List.of(APP + "warm.calendar.NAME.", "pools.NAME.calendar.NAME.");
-            default -> {
-                assertThat(heading).matches("key in `[a-z]+`( of an app or an option)?");
-                String section = heading.split("`", -1)[1] + ".";
-                yield heading.endsWith("option") ? List.of(APP + section, OPTION + section) : List.of(APP + section);
-            }
+    private void addSummaries() {
+        page.add("## Settings that need no reload");
+        page.add("Carrel [applies changes](config.md#apply-changes) to these settings while it runs:");
+        page.add(list(Setting::isLive));
+
+        page.add("## Scopes");
+        page.add("The scope says [which nodes receive a setting](config.md#shared-and-local-settings)."
+                + " A key that is not listed has the scope of its section.");
+        page.addTable(
+                List.of("Scope", "Settings"), Stream.of(SettingScope.values()).map(this::scopeRow));
+
+        page.add("## Changed defaults");
+        page.add("These defaults depend on the setting [`defaults`](config.md#defaults-of-new-installations).");
+        page.addTable(
+                defaultsRow("Setting", Defaults::version),
+                paths(Setting::hasChangedDefault).map(path -> defaultsRow(code(path), setting(path)::defaultIn)));
+    }
+
+    private List<String> scopeRow(SettingScope scope) {
+        String name = switch (scope) {
+            case LOCAL -> "Local";
+            case SHARED -> "All nodes";
+            case GATEWAYS -> "Gateways only";
         };
+        return List.of(name, list(setting -> setting.scope().equals(Optional.of(scope))));
     }
 
-    private String defaultsOf(String path) {
-        Setting<?> setting = Objects.requireNonNull(declared.get(path));
-        return Stream.of(Defaults.values())
-                .map(it -> "`" + String.valueOf(setting.defaultIn(it)).toLowerCase(Locale.ROOT) + "`")
-                .collect(Collectors.joining(" | "));
+    private static List<String> defaultsRow(String first, Function<Defaults, Object> value) {
+        List<String> row = new ArrayList<>(List.of(first));
+        for (Defaults defaults : Defaults.values())
+            row.add(code(value.apply(defaults).toString().toLowerCase(Locale.ROOT)));
+        return row;
     }
 
-    private String withScope(SettingScope scope) {
-        return list(setting -> setting.scope().equals(Optional.of(scope)));
+    /// Removes the name of a variant, because its keys are written beside `kind` and not below that name.
+    private String asWritten(String path) {
+        return paths(it -> it.type().form() == Form.VARIANT)
+                .filter(variant -> path.startsWith(variant + "."))
+                .map(variant -> variant.substring(0, variant.lastIndexOf('.')) + path.substring(variant.length()))
+                .findFirst()
+                .orElse(path);
+    }
+
+    private String prefixBelow(String path) {
+        return path + (setting(path).type().form() == Form.NAMED_SECTIONS ? ".NAME." : ".");
+    }
+
+    private boolean hasKeys(String path) {
+        return !setting(path).children().isEmpty();
+    }
+
+    private Setting<?> setting(String path) {
+        return Objects.requireNonNull(declared.get(path));
     }
 
     private String list(Predicate<Setting<?>> isWanted) {
@@ -154,13 +155,5 @@ final class SettingsTables {
                 .filter(it -> isWanted.test(it.getValue()))
                 .map(Map.Entry::getKey)
                 .sorted();
-    }
-
-    private static List<String> cells(String line) {
-        return Stream.of(line.substring(1).split("\\|")).map(String::strip).toList();
-    }
-
-    private static String row(String... cells) {
-        return "| " + String.join(" | ", cells) + " |";
     }
 }

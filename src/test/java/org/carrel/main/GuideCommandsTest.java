@@ -11,17 +11,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Verifies that every command and option in the documentation exists, and that cli.md lists every command.
+/// Verifies that every command and option in the documentation exists, and that commands.md is current. With
+/// `-Dcarrel.update-guide=true`, it rewrites that page.
 class GuideCommandsTest {
-    private static final Path CLI = Path.of("docs/guide/cli.md");
+    private static final Path REFERENCE = Path.of("docs/guide/commands.md");
     /// Matches `carrel`, followed by a command and its arguments.
     private static final Pattern COMMAND_LINE = Pattern.compile(
-            "(?m)(?:^|[ /`])carrel (?!carrel )((?:import |home (?=import)|service (?=[iu])|pool |published (?=[a-z])|user )?[a-z][a-z-]*)(?:(?<!,) [^\\s`;#>&]+)*");
+            "(?m)(?:^|[ /`])carrel (?!carrel |commands )((?:import |home (?=import)|service (?=[iu])|pool |published (?=[a-z])|user )?[a-z][a-z-]*)(?:(?<!,) [^\\s`;#>&]+)*");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]+");
     private static final Pattern LISTED = Pattern.compile("(?m)^  ([a-z-]+) {2,}");
     private static final Set<String> BUILD_SCRIPT_COMMANDS = Set.of("build", "test", "dist", "check-sources", "format");
@@ -44,8 +44,9 @@ class GuideCommandsTest {
     }
 
     @Test
-    void every_command_is_in_the_guide() throws IOException {
-        assertThat(findAll(COMMAND_LINE, text(CLI), 1))
+    void the_reference_is_current_and_has_every_command() throws IOException {
+        CommandReference.generate().assertIsStoredAs("commands.md");
+        assertThat(findAll(COMMAND_LINE, text(REFERENCE), 1))
                 .extracting(command -> command.split(" ")[0])
                 .containsAll(findAll(LISTED, MainTest.outputOf("--help"), 1));
     }
@@ -62,13 +63,8 @@ class GuideCommandsTest {
         return what.matcher(text).results().map(it -> it.group(group)).toList();
     }
 
-    /// Returns the text of the page. The tables in cli.md omit the `carrel` prefix, so this method adds it.
     private static String text(Path page) throws IOException {
         // A Kubernetes namespace and a Helm release can also be named carrel.
-        String text = Files.readString(page).replaceAll("(kubectl -n|label namespace|helm \\w+) carrel ", "$1 NAME ");
-        if (!page.equals(CLI)) return text;
-        return Pattern.compile("(?m)^\\| `.*?` \\|")
-                .matcher(text)
-                .replaceAll(row -> Matcher.quoteReplacement(row.group().replaceAll("`([a-z])", "`carrel $1")));
+        return Files.readString(page).replaceAll("(kubectl -n|label namespace|helm \\w+) carrel ", "$1 NAME ");
     }
 }
