@@ -26,6 +26,10 @@ class DocsTest {
     private static final Pattern FENCE = Pattern.compile("(?m)^ *```.*$");
     /// Matches a reference to a documentation page in the comments and messages of a source file.
     private static final Pattern PAGE = Pattern.compile("\\bdocs/(?:[a-z-]+/)?[a-z0-9-]+\\.md\\b");
+    /// Matches a version such as 0.10.0, but no part of an IP address.
+    private static final Pattern VERSION = Pattern.compile("(?<![\\w.])0\\.\\d+\\.0(?!\\.?\\d)");
+    /// Matches a release's commit in the upgrade notes, and captures the short form of its hash.
+    private static final Pattern RELEASE_COMMIT = Pattern.compile("commit `([0-9a-f]{7})");
 
     @Test
     void links_point_to_existing_files_and_headings() throws IOException {
@@ -64,6 +68,22 @@ class DocsTest {
                         && !listed.contains(page.getFileName().toString()))
                 .as("the pages that are missing from %s/README.md", folder)
                 .isEmpty();
+    }
+
+    /// Code blocks are exempt, because sample output can show a version.
+    @Test
+    void only_the_upgrade_notes_name_releases_of_carrel() throws IOException {
+        Path notes = ROOT.resolve("docs/guide/upgrading.md");
+        List<String> commits = findAll(RELEASE_COMMIT, prose(notes), 1);
+        List<String> named = new ArrayList<>();
+        for (Path page : files("docs/guide/*.md")) {
+            if (page.equals(notes)) continue;
+            String text = prose(page);
+            for (String version : findAll(VERSION, text, 0)) named.add(page.getFileName() + " names " + version);
+            for (String commit : commits) if (text.contains(commit)) named.add(page.getFileName() + " names " + commit);
+        }
+        assertThat(commits).isNotEmpty();
+        assertThat(named).as("history that belongs in upgrading.md").isEmpty();
     }
 
     /// `src/test/package/tutorial` runs the `sh` blocks. It would skip any other block.
