@@ -62,7 +62,7 @@ final class RunCommand extends ApiCommand {
 
     @Option(
             names = "--wait",
-            description = "Print the job's output, and exit with the job's exit status instead of the codes below.")
+            description = "Print the job's output, and exit with the job's exit status instead of the usual codes.")
     boolean waits;
 
     @Option(

@@ -100,7 +100,7 @@ public final class AppKeys {
             .help("How long Carrel waits for a new session to respond, from {range}. Time in the queue of"
                     + " Kubernetes or Slurm does not count.");
     static final Setting<Boolean> FILES = APPS.declare("files", flag())
-            .describeDefault("`true` for `jupyter` and `rstudio`, otherwise `false`")
+            .describeDefault("`true` for `jupyter`, `rstudio` and `vscode`, otherwise `false`")
             .help("Whether the app saves users' files in their [home directories](homes.md)."
                     + " If `true`, each session runs on the node that stores the user's home directory.");
     static final Setting<String> ENGINE = APPS.declare("engine", text())

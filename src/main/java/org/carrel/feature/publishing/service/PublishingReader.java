@@ -57,7 +57,7 @@ public final class PublishingReader {
     private static final Setting<Long> MEMORY_LIMIT = PUBLISHING
             .declare("memory-limit", parsedBy(word -> word.equals("unlimited") ? 0L : Quantities.bytes(word)))
             .describeDefault("the value of `publishing.memory`")
-            .help("Carrel stops a session that uses more than this amount of memory. Use `unlimited` for no"
+            .help("The maximum memory that a session of a published app can use. Use `unlimited` for no"
                     + " limit.");
     private static final Setting<Long> MAX_MEMORY = PUBLISHING
             .declare("max-memory", parsedBy(Quantities::bytes))
