@@ -304,11 +304,12 @@ scenario_demo() {
 
 # Check the contract of the editors in Chromium. rstudio=PATH_OF_RSERVER adds RStudio. editors= and origin= select a part.
 scenario_editors() {
-    with_editors junit SecretsPageTest,EditorContractTest,UnsavedTextTest || return
+    [ -z "$small" ] || [ -n "$(parameter editors)$(parameter origin)" ] || set -- one-origin=true
+    with_editors junit SecretsPageTest,EditorContractTest,UnsavedTextTest "$@" || return
     # A content host needs a server without a wildcard domain.
     case $parameters in
         *' -Dcarrel.origin='*) ;;
-        *) with_editors junit EditorContractTest,UnsavedTextTest origin=content ;;
+        *) with_editors junit EditorContractTest,UnsavedTextTest origin=content "$@" ;;
     esac
 }
 

@@ -56,8 +56,7 @@ record EditorContractTest(Editor editor, Origin origin) {
     private static Sitting sitting;
 
     static Stream<Arguments> cases() {
-        return Editor.selected().stream()
-                .flatMap(editor -> Origin.selected().stream().map(origin -> Arguments.of(editor, origin)));
+        return Origin.withEditors();
     }
 
     @BeforeAll

@@ -1,5 +1,7 @@
 package org.carrel.e2e.editors;
 
+import org.junit.jupiter.params.provider.Arguments;
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,5 +23,22 @@ enum Origin {
         return System.getProperty("carrel.origin") instanceof String name
                 ? List.of(valueOf(name.toUpperCase(Locale.ROOT)))
                 : List.of(OWN, PATH);
+    }
+
+    /// Returns the pairs of an editor and a mode. With the parameter `one-origin`, each editor gets only one mode, and
+    /// the editors together still cover all three.
+    static Stream<Arguments> withEditors() {
+        return Editor.selected().stream()
+                .flatMap(editor -> selected().stream()
+                        .filter(origin -> !Boolean.getBoolean("carrel.one-origin") || origin == oneFor(editor))
+                        .map(origin -> Arguments.of(editor, origin)));
+    }
+
+    private static Origin oneFor(Editor editor) {
+        return switch (editor) {
+            case JUPYTERLAB, RSTUDIO -> OWN;
+            case VSCODE -> PATH;
+            case NOTEBOOK -> CONTENT;
+        };
     }
 }

@@ -27,8 +27,7 @@ class UnsavedTextTest {
     private static ClassServer server;
 
     static Stream<Arguments> cases() {
-        return Editor.selected().stream()
-                .flatMap(editor -> Origin.selected().stream().map(origin -> Arguments.of(editor, origin)));
+        return Origin.withEditors();
     }
 
     @BeforeAll
