@@ -245,6 +245,7 @@
 
   function lose(how) {
     if (lost !== how) looking = false;
+    if (how === "signed-out") state = { ...state }; // Voids earlier requests.
     lost = how;
     render();
     if (how === "signed-out" && !awaited) goOn().catch(() => {}).then(() => (awaited = false));
@@ -301,8 +302,8 @@
     }
   }
 
-  function t(key, values = {}) {
-    return (words[`bar.${key}`] ?? key).replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
+  function t(key, values = {}, prefix = "bar.") {
+    return (words[prefix + key] ?? key).replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
   }
 
   function left() {
@@ -469,7 +470,7 @@
   async function share() {
     try {
       const [{ sharingDialog }] = await Promise.all([import(new URL("share.js", files)), styled("share.css")]);
-      const say = (key, values = {}) => (words[key] ?? key).replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
+      const say = (key, values) => t(key, values, "");
       dialog ??= sharingDialog({ say, post, element, timeOfDay, editsApart: editsApart() });
       root.append(dialog.node);
       dialog.open(state);

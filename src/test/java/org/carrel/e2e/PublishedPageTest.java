@@ -115,6 +115,7 @@ class PublishedPageTest {
         reauthenticate(ada);
         choose("two");
         submit();
+        assertThat(ada.locator("dialog")).hasCount(0);
         Page preview = ada.context().waitForPage(() -> Tables.act(ada, "Version 2", "Preview"));
         assertThat(preview.locator("#said")).hasText("two 134 FALSE");
         preview.close();
@@ -158,6 +159,7 @@ class PublishedPageTest {
         ada.locator("#app-description").fill("Sales by <i>region");
         ada.locator("#app-picture").setInputFiles(Files.write(folder.resolveSibling("sales.png"), ada.screenshot()));
         submit();
+        assertThat(ada.locator("dialog")).hasCount(0);
         assertThat(ada.locator("main img")).hasJSProperty("naturalWidth", 256);
         press(ada, "Edit: Memory");
         ada.locator("#memory-limit").fill("390");

@@ -81,6 +81,8 @@ class ClusterPageInBrowserTest {
 
     @AfterEach
     void closePage() {
+        // The cluster page keeps sending requests, and a route cannot answer them while its context closes.
+        page.unrouteAll();
         context.close();
         portal.close();
         console.assertNoOthers();
@@ -120,6 +122,7 @@ class ClusterPageInBrowserTest {
 
     @Test
     void arrivals_and_departures_are_marked() {
+        keepMarks();
         open();
         portal.emit(EVENTS, "node", node(2, 7));
         assertThat(card("n2").locator(".change")).hasText("↑4");
@@ -132,6 +135,7 @@ class ClusterPageInBrowserTest {
 
     @Test
     void an_arrival_is_animated_unless_the_user_prefers_reduced_motion() {
+        keepMarks();
         open();
         portal.emit(EVENTS, "node", node(2, 7));
         assertThat(page.locator(".arrived")).hasCSS("animation-name", "fade");
@@ -237,6 +241,11 @@ class ClusterPageInBrowserTest {
                 .hasText(new String[] {"40 %", "Moved because n1 was full", "Not moved: <b>x</b> is unreadable"});
         assertThat((int) page.evaluate("document.documentElement.scrollWidth")).isLessThanOrEqualTo(width);
         assertThat(Chromium.accessibilityViolations(page.mainFrame())).isEmpty();
+    }
+
+    /// Stops the page's clock, because the marks of a change expire within seconds.
+    private void keepMarks() {
+        page.addInitScript("{ const now = Date.now(); Date.now = () => now; }");
     }
 
     /// Returns when the page has drawn its dots and follows the events.

@@ -128,13 +128,16 @@ class PagesInBrowserTest {
             // Pages load some scripts lazily, and a test may have navigated away by then.
             boolean late = it.url().contains("said.js") || it.url().endsWith("/translate.js");
 
-            boolean left = it.url().matches(".*(\\.js|/\\.carrel/web/).*") && "net::ERR_ABORTED".equals(it.failure());
+            boolean left = it.url().matches(".*(\\.js|/(fields|dialogs)\\.css|/\\.carrel/web/).*")
+                    && "net::ERR_ABORTED".equals(it.failure());
             if (it.url().contains("/web/") && !late && !left) console.add("not loaded: " + it.url());
         });
     }
 
     @AfterEach
     void closePage() {
+        // The cluster page keeps sending requests, and a route cannot answer them while its context closes.
+        if (!page.isClosed() && page.url().endsWith("/cluster")) page.unrouteAll();
         context.close();
         portal.close();
         console.assertNoOthers();
@@ -881,8 +884,6 @@ class PagesInBrowserTest {
         page.navigate(portal.url(SESSION));
         await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
     }
-
-    
 
     @Test
     void the_toolbar_reports_a_withdrawn_version_and_covers_the_page_while_its_node_is_down() throws IOException {

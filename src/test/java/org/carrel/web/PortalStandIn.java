@@ -201,7 +201,7 @@ final class PortalStandIn implements AutoCloseable {
             case "deadlines", "course-memberships" -> new Items<>(List.of());
             case "apps", "app-titles" ->
                 parts.equals(List.of("apps", "faithful")) ? samples.apps().getFirst() : new Items<>(samples.apps());
-            case "machines" -> new Items<>(List.of(new MachineInfo("desk", "http://localhost/i-0001_ada/")));
+            case "machines" -> new Items<>(machines());
             case "branches" -> new Items<>(List.of());
             case "troubles" -> new Items<>(samples.alerts);
             case "connections" -> new Items<>(samples.connections);
@@ -224,6 +224,11 @@ final class PortalStandIn implements AutoCloseable {
         answered.add(parts.getFirst());
     }
 
+    private List<MachineInfo> machines() {
+        boolean isReleased = unsafeCalls.stream().anyMatch(it -> it.startsWith("DELETE /api/v1/machines/desk "));
+        return isReleased ? List.of() : List.of(new MachineInfo("desk", "http://localhost/i-0001_ada/"));
+    }
+
     private SessionInfo one(String id) {
         return samples.sessions().stream()
                 .filter(it -> it.id().equals(id))
@@ -243,6 +248,7 @@ final class PortalStandIn implements AutoCloseable {
         else if (path.endsWith("/users") || path.endsWith("/open-invitations"))
             send(exchange, 201, "application/json", LINK);
         else if (path.endsWith("/roster")) send(exchange, 200, "application/json", Json.text(samples.roster()));
+        else if (path.endsWith("/.carrel/input")) exchange.sendResponseHeaders(204, -1);
         else if (path.contains("/.carrel/")) send(exchange, 200, "application/json", toolbarState);
         else send(exchange, 200, "application/json", "{}");
     }

@@ -11,6 +11,7 @@ import com.microsoft.playwright.Route;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
@@ -59,6 +60,7 @@ class TableInBrowserTest {
             }""";
 
     private final ConsoleErrors console = new ConsoleErrors();
+    private final List<Route> held = new ArrayList<>();
     private Playwright playwright;
     private PortalStandIn portal;
     private Page page;
@@ -69,6 +71,7 @@ class TableInBrowserTest {
         playwright = Chromium.playwright();
         Browser browser = Chromium.launchShell(playwright);
         page = console.watch(browser.newContext()).newPage();
+        page.route(Pattern.compile("/nodes\\?held"), held::add);
         page.navigate(portal.url("/history"));
         page.waitForSelector("tbody tr");
     }
@@ -211,9 +214,8 @@ class TableInBrowserTest {
 
     @Test
     void the_page_shows_that_it_is_loading_until_a_slow_request_ends() {
-        List<Route> held = new ArrayList<>();
-        page.route("**/api/v1/nodes", held::add);
-        page.evaluate("void import('/web/api.js').then(({ list }) => list('/nodes'))");
+
+        page.evaluate("void import('/web/api.js').then(({ list }) => list('/nodes?held'))");
         page.waitForCondition(() -> !held.isEmpty());
         assertThat(page.locator(".loading")).isVisible();
         assertThat(page.locator("main")).hasAttribute("aria-busy", "true");
