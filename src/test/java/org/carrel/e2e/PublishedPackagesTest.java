@@ -17,12 +17,13 @@ import org.junit.jupiter.api.Test;
 @Needs({Thing.ROOT, Thing.R})
 @LongScenario("published-packages")
 class PublishedPackagesTest {
+    /// Builds use the machine's own R packages, so no package that the tests install may depend on one of these.
     private static final List<String> TEN = List.of(
             "assertthat",
             "bitops",
             "clisymbols",
-            "rprojroot",
-            "here",
+            "getopt",
+            "optparse",
             "ini",
             "pkgconfig",
             "praise",
@@ -69,7 +70,7 @@ class PublishedPackagesTest {
                                 "Source",
                                 "Repository",
                                 "Requirements",
-                                name.equals("here") ? List.of("rprojroot") : List.of())));
+                                name.equals("optparse") ? List.of("getopt") : List.of())));
         String app = TEN.stream().map(name -> "library(" + name + ")\n").collect(Collectors.joining())
                 + "shiny::shinyApp(paste('" + what + "', bitAnd(12, 10)), function(input, output) NULL)\n";
         long startNanos = System.nanoTime();

@@ -33,7 +33,7 @@ public final class LocalCran implements AutoCloseable {
     private final Path directory;
     private final Map<String, String> descriptions = new LinkedHashMap<>();
 
-    /// @param names R package names, with dependencies first, such as `rprojroot` and then `here`
+    /// @param names R package names, with dependencies first, such as `getopt` and then `optparse`
     public LocalCran(String... names) throws IOException, InterruptedException {
         fetch(List.of(names));
         directory = readable(Files.createTempDirectory(Path.of("/tmp"), "cran"));

@@ -21,8 +21,8 @@ final class FuzzSearch {
     /// The libraries are included so that the search finds its way through them to Carrel's code.
     private static final String INSTRUMENTED =
             "org.carrel.**:io.netty.handler.codec.http2.**:org.apache.commons.compress.archivers.tar.**:de.siegmar.**";
-    private static final Pattern USED_LIBRARY =
-            Pattern.compile("/(assertj|bcprov|commons|fastcsv|jackson|jazzer|jspecify|netty|slf4j)-[^/]+$");
+    private static final Pattern USED_LIBRARY = Pattern.compile(
+            "/(assertj|bcpkix|bcprov|bcutil|commons|fastcsv|jackson|jazzer|jspecify|netty|slf4j)-[^/]+$");
     private static final Pattern PROGRESS = Pattern.compile("#(\\d+)\\s+(?:INITED|DONE)\\s+cov: (\\d+)");
 
     /// @param seedEdges the number of control flow edges that the project's corpus covers
