@@ -1016,7 +1016,10 @@ class PagesInBrowserTest {
     /// The status 204 leaves the page open, as a response that has not arrived does.
     @Test
     void a_sign_in_that_takes_long_says_that_it_is_waiting() {
-        page.route("**/sign-in", route -> route.fulfill(new Route.FulfillOptions().setStatus(204)));
+        page.route("**/sign-in", route -> {
+            if (route.request().method().equals("GET")) route.resume();
+            else route.fulfill(new Route.FulfillOptions().setStatus(204));
+        });
         page.navigate(portal.url("/sign-in"));
         page.fill("[name=user]", "ada");
         page.fill("[name=password]", "secret");
