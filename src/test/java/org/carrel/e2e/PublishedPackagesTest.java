@@ -17,13 +17,12 @@ import org.junit.jupiter.api.Test;
 @Needs({Thing.ROOT, Thing.R})
 @LongScenario("published-packages")
 class PublishedPackagesTest {
-    /// Builds use the machine's own R packages, so no package that the tests install may depend on one of these.
     private static final List<String> TEN = List.of(
             "assertthat",
             "bitops",
             "clisymbols",
-            "getopt",
-            "optparse",
+            "rprojroot",
+            "here",
             "ini",
             "pkgconfig",
             "praise",
@@ -35,6 +34,7 @@ class PublishedPackagesTest {
         try (LocalCran cran = new LocalCran(TEN.toArray(String[]::new));
                 LocalCluster cluster = new LocalCluster(
                         "127.0.125.", 3, _ -> "", "publishing: {users: [ada], cran: \"" + cran.address() + "\"}\n")) {
+            cran.raiseVersions();
             List<RunningCarrel> nodes = cluster.nodes();
             PublishClient client = PublishClient.of(nodes.getFirst(), "ada");
             String first = client.create("first");
@@ -70,7 +70,7 @@ class PublishedPackagesTest {
                                 "Source",
                                 "Repository",
                                 "Requirements",
-                                name.equals("optparse") ? List.of("getopt") : List.of())));
+                                name.equals("here") ? List.of("rprojroot") : List.of())));
         String app = TEN.stream().map(name -> "library(" + name + ")\n").collect(Collectors.joining())
                 + "shiny::shinyApp(paste('" + what + "', bitAnd(12, 10)), function(input, output) NULL)\n";
         long startNanos = System.nanoTime();

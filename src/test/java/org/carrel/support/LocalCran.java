@@ -33,7 +33,7 @@ public final class LocalCran implements AutoCloseable {
     private final Path directory;
     private final Map<String, String> descriptions = new LinkedHashMap<>();
 
-    /// @param names R package names, with dependencies first, such as `getopt` and then `optparse`
+    /// @param names R package names, with dependencies first, such as `rprojroot` and then `here`
     public LocalCran(String... names) throws IOException, InterruptedException {
         fetch(List.of(names));
         directory = readable(Files.createTempDirectory(Path.of("/tmp"), "cran"));
@@ -72,6 +72,18 @@ public final class LocalCran implements AutoCloseable {
         readable(Files.copy(source, source(name)));
         readable(
                 Files.writeString(directory.resolve("src/contrib/PACKAGES"), String.join("\n", descriptions.values())));
+    }
+
+    /// Gives each package a version that the machine does not have, so that a build must install it.
+    public void raiseVersions() throws IOException, InterruptedException {
+        String repack =
+                "tar -xf \"$1\" && sed -i 's/^Version: [-.0-9]*/&.1/' */DESCRIPTION && rm -f */MD5 && tar -czf new.tgz */";
+        for (String name : List.copyOf(descriptions.keySet())) {
+            Path work = Files.createTempDirectory(directory, name);
+            run(work, List.of("sh", "-c", repack, "sh", source(name).toString()));
+            add(name, work.resolve("new.tgz"));
+            remove(work);
+        }
     }
 
     /// Installs all packages into the library, as on a publisher's computer.
