@@ -302,8 +302,8 @@
     }
   }
 
-  function t(key, values = {}, prefix = "bar.") {
-    return (words[prefix + key] ?? key).replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
+  function t(key, values = {}, id = `bar.${key}`) {
+    return (words[id] ?? key).replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
   }
 
   function left() {
@@ -470,7 +470,7 @@
   async function share() {
     try {
       const [{ sharingDialog }] = await Promise.all([import(new URL("share.js", files)), styled("share.css")]);
-      const say = (key, values) => t(key, values, "");
+      const say = (key, values) => t(key, values, key);
       dialog ??= sharingDialog({ say, post, element, timeOfDay, editsApart: editsApart() });
       root.append(dialog.node);
       dialog.open(state);
