@@ -1,9 +1,9 @@
 package org.carrel.e2e.editors;
 
-import org.junit.jupiter.params.provider.Arguments;
-import java.util.stream.Stream;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.Arguments;
 
 /// Where sessions are served. On a server without a host name, the portal's address decides.
 enum Origin {

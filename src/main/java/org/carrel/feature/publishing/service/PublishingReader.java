@@ -57,8 +57,7 @@ public final class PublishingReader {
     private static final Setting<Long> MEMORY_LIMIT = PUBLISHING
             .declare("memory-limit", parsedBy(word -> word.equals("unlimited") ? 0L : Quantities.bytes(word)))
             .describeDefault("the value of `publishing.memory`")
-            .help("The maximum memory that a session of a published app can use. Use `unlimited` for no"
-                    + " limit.");
+            .help("The maximum memory that a session of a published app can use. Use `unlimited` for no limit.");
     private static final Setting<Long> MAX_MEMORY = PUBLISHING
             .declare("max-memory", parsedBy(Quantities::bytes))
             .describeDefault("the value of `publishing.memory-limit`")
